@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { waitUntil } from "@waggle/local-swarm/testing";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
-import { stageName } from "@waggle/swarm-state/internal";
+import { stagingVolumeName } from "@waggle/swarm-state/internal";
 import type { Host } from "@waggle/test-hosts";
 
 /** The names of the volumes that are stores begin with it. */
@@ -50,5 +50,10 @@ export async function takeCopy(
   await copies!.unpack(storeId, stages, () => undefined, { check: "all" });
   for (const { moveId } of stages) await files!.swap(moveId, { replaces: true });
   await copies!.remove(storeId);
-  await to.docker(["volume", "rm", "--force", ...stages.map(({ moveId }) => stageName(moveId))]);
+  await to.docker([
+    "volume",
+    "rm",
+    "--force",
+    ...stages.map(({ moveId }) => stagingVolumeName(moveId)),
+  ]);
 }

@@ -1,6 +1,6 @@
 import { loadProject } from "@waggle/compose";
 import { expect, test } from "vitest";
-import { KEYS, type Table } from "../../packages/compose/src/stack/keys.ts";
+import { KEYS, type KeyRules } from "../../packages/compose/src/stack/keys.ts";
 import type { ContainerEvent } from "../compare/compose/engines.ts";
 import { historyOf } from "../compare/compose/history.ts";
 import { ownProjects } from "../compare/compose/own-projects.ts";
@@ -19,7 +19,7 @@ const NOT_COMPARED = {
 };
 
 /** The paths of the keys that are carried out. With `part`, only those that it has. */
-function* pathsOf(table: Table, prefix: string, part?: object): Generator<string> {
+function* pathsOf(table: KeyRules, prefix: string, part?: object): Generator<string> {
   for (const [key, { result, keys, each }] of Object.entries(table)) {
     const value: unknown = part && (part as Record<string, unknown>)[key];
     if (result !== "done" || (part !== undefined && value === undefined)) continue;

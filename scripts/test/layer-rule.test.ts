@@ -6,9 +6,9 @@ const inAgent = (file: string): string =>
   join(import.meta.dirname, "../../packages/swarm-agent/src", file);
 
 test.each([
-  ["docker/copies/store.ts", "../volumes/tar.ts"],
-  ["docker/copies/store.ts", "./records.ts"],
-  ["docker/copies/store.ts", "../../system/files.ts"],
+  ["docker/copies/copy-store.ts", "../volumes/tar.ts"],
+  ["docker/copies/copy-store.ts", "./records.ts"],
+  ["docker/copies/copy-store.ts", "../../system/files.ts"],
   ["docker/executor.ts", "../errors.ts"],
   ["base/waits.ts", "node:fs"],
 ])("%s may import %s", (file, source) => {

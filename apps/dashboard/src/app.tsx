@@ -1,4 +1,4 @@
-import { ActionDialog, Outcome } from "./actions/dialog.tsx";
+import { ActionDialog, ActionNotice } from "./actions/dialog.tsx";
 import { announcement } from "./data/activity.ts";
 import { refusal } from "./data/connection.ts";
 import { connection } from "./data/request.ts";
@@ -11,7 +11,7 @@ import { StackPage } from "./pages/stack.tsx";
 import { StacksPage } from "./pages/stacks.tsx";
 import { TaskPage } from "./pages/task.tsx";
 import { TasksPage } from "./pages/tasks.tsx";
-import { ErrorText, Gone, PageHead } from "./parts/basics.tsx";
+import { ErrorText, NotFound, PageHead } from "./parts/basics.tsx";
 import { Header } from "./parts/header.tsx";
 import { route } from "./router.ts";
 
@@ -25,7 +25,7 @@ export function App() {
         {isLoaded.value && <Page />}
       </main>
       <ActionDialog />
-      <Outcome />
+      <ActionNotice />
       <div class="for-readers" role="status">
         {announcement}
       </div>
@@ -49,7 +49,7 @@ function Page() {
     case "tasks":
       return id === undefined ? <TasksPage /> : <TaskPage key={id} id={id} tab={tab} />;
     default:
-      return <Gone kind="page" />;
+      return <NotFound kind="page" />;
   }
 }
 

@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { addAbortSignal, type Readable } from "node:stream";
 import type { Client, NodeSpecJson } from "@waggle/client";
-import { writeWhole } from "@waggle/client/internal";
+import { writeFileAtomically } from "@waggle/client/internal";
 import { systemDisk } from "@waggle/node/internal";
 import {
   backUpAll,
@@ -14,7 +14,7 @@ import {
 } from "@waggle/node/internal/backups";
 import {
   type BackUpAllOptions,
-  type Restored,
+  type SwarmRestoreResult,
   restoreSwarm,
   writePrivate,
 } from "@waggle/node/internal/backups";
@@ -67,7 +67,7 @@ export async function saveBackup(
     if (isNewKey) await writeKeyFile(keyFile, key, io);
     return record();
   }
-  await writeWhole(file, async (partial) => {
+  await writeFileAtomically(file, async (partial) => {
     await writePrivate(partial, content, file);
     await checkFile(partial);
     if (isNewKey) await writeKeyFile(keyFile, key, io);
@@ -123,7 +123,7 @@ export async function sendBackup(
   client: Client,
   options: RestoreOptions & { readonly file: string },
   io: CliIo,
-): Promise<Restored> {
+): Promise<SwarmRestoreResult> {
   const { file, keyFile } = options;
   const { content, key } = await openBackupFile(file, keyFile, io);
   const how = { key, signal: io.signal, timeoutMs: RESTORE_TIMEOUT_MS, say: progressLines(io) };

@@ -41,7 +41,7 @@ export const DOCTOR_MTU_MIN = 1_428;
 export const DOCTOR_ROOT_WARNING_MS = 2_592_000_000;
 
 /** The number of node pairs that `doctor` checks concurrently. */
-export const DOCTOR_PATHS_AT_ONCE = 4;
+export const DOCTOR_PATH_CONCURRENCY = 4;
 
 /** The exclusive upper limit for durations in `swarm-node service` options: about 11 days. */
 export const OPTION_SECONDS_MAX = 1_000_000;
@@ -82,7 +82,7 @@ export const AUTHOR_COLUMNS_MAX = 16;
 export const RESTART_WAIT_MS = 600_000;
 
 /** How often `logs --follow` polls for new services, and reopens broken streams. */
-export const LOGS_LOOK_INTERVAL_MS = 2_000;
+export const LOGS_POLL_INTERVAL_MS = 2_000;
 
 /** How long `cp` may take to copy to one task: a day. */
 export const COPY_TIMEOUT_MS = 86_400_000;
@@ -91,7 +91,7 @@ export const COPY_TIMEOUT_MS = 86_400_000;
 export const REACH_CONNECT_MS = 3_500;
 
 /** How long `deploy` and `doctor` wait for a DNS lookup, or for the response of a relay or an application. */
-export const REACH_ANSWER_MS = 5_000;
+export const REACH_RESPONSE_TIMEOUT_MS = 5_000;
 
 /** The retry delays after a probe is refused. */
 export const REACH_RETRIES_MS: readonly number[] = [50, 150, 300, 500];
@@ -118,7 +118,7 @@ export const REACH_PORTS_MAX = 32;
 export const RANGE_PORTS_MIN = 5;
 
 /** The number of nodes, and of host names, that `doctor` probes concurrently. */
-export const REACH_AT_ONCE = 16;
+export const REACH_CONCURRENCY = 16;
 
 /** Items per node that `df` lists by size in a terminal. Smaller ones share one row, unless `--all` is given. */
 export const DF_ITEMS_MAX = 4;

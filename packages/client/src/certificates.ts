@@ -1,6 +1,6 @@
 import type { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
-import { ClientError, mayPass } from "./errors.ts";
+import { ClientError, isTransient } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { AcmeJson, AcmeRequestJson, CertificateJson } from "./types/certificate.ts";
 
@@ -50,7 +50,7 @@ async function waitForRenewal(
       .call(endpoints.listCertificates, { signal, query: { host } })
       .catch((error: unknown) => {
         // The renewal survives an election, and a restart of this manager.
-        if (!mayPass(error)) throw error;
+        if (!isTransient(error)) throw error;
       });
     const certificate = found?.[0];
     if (found !== undefined && certificate?.InUse !== true)

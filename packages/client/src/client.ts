@@ -3,7 +3,7 @@ import { type Artifacts, createArtifacts } from "./artifacts.ts";
 import { type Certificates, createCertificates } from "./certificates.ts";
 import { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
-import { type Exec, exec, execDetached, type SameNode } from "./exec.ts";
+import { type Exec, exec, execDetached, type PinConnection } from "./exec.ts";
 import { createJobs, type Jobs } from "./jobs.ts";
 import { createLogs, type Logs } from "./logs.ts";
 import {
@@ -84,10 +84,10 @@ export interface FullClient extends Client {
 /** Creates a client. It connects with its first call. */
 export function createClient(clientOptions: ClientOptions): FullClient {
   const http = new Connection(clientOptions);
-  return clientOf(http, () => http);
+  return createClientFromConnection(http, () => http);
 }
 
-export function clientOf(http: Connection, sameNode: SameNode): FullClient {
+export function createClientFromConnection(http: Connection, sameNode: PinConnection): FullClient {
   return {
     swarm: createSwarm(http),
     nodes: createNodes(http),

@@ -8,7 +8,7 @@ import {
   requestTo,
   type ResponseBody,
 } from "./endpoints/endpoint.ts";
-import { ClientError, invalidAnswer, messageOf, parseJson } from "./errors.ts";
+import { ClientError, invalidResponse, messageOf, parseJson } from "./errors.ts";
 import type { ClientOptions, Filters, Method, RequestOptions } from "./options.ts";
 import type { ClientErrorReason } from "./types/reasons.ts";
 
@@ -18,7 +18,7 @@ const TIMEOUT_MS = 60_000;
 const WITHOUT_SERVER_NAME = { servername: "" };
 
 /** A response whose body arrives in chunks. Its connection closes when the reader stops. */
-export interface Streamed {
+export interface StreamedResponse {
   readonly response: IncomingMessage;
   readonly chunks: AsyncIterable<Buffer>;
   /** Starts the deadline of the request again. Returns a cancel function. */
@@ -63,7 +63,7 @@ export class Connection {
   /** Sends a request whose response must be JSON. */
   async json<T>(method: Method, path: string, options?: RequestOptions): Promise<T> {
     const json = await this.request(method, path, options);
-    if (json === undefined || json === null) throw invalidAnswer("it is empty");
+    if (json === undefined || json === null) throw invalidResponse("it is empty");
     return json as T;
   }
 
@@ -73,7 +73,7 @@ export class Connection {
   }
 
   /** Resolves when the response begins. After an upgrade, `response.socket` takes input. */
-  open(method: Method, path: string, options: RequestOptions = {}): Promise<Streamed> {
+  open(method: Method, path: string, options: RequestOptions = {}): Promise<StreamedResponse> {
     return this.#execute(method, path, options, (streamed) => streamed);
   }
 
@@ -86,7 +86,7 @@ export class Connection {
     method: Method,
     path: string,
     options?: RequestOptions,
-    onResponse?: (response: Streamed["response"]) => void,
+    onResponse?: (response: StreamedResponse["response"]) => void,
   ): AsyncGenerator<Buffer> {
     const { response, chunks, startDeadline } = await this.open(method, path, options);
     onResponse?.(response);
@@ -116,7 +116,7 @@ export class Connection {
     method: Method,
     path: string,
     options: RequestOptions,
-    read: (streamed: Streamed) => T | Promise<T>,
+    read: (streamed: StreamedResponse) => T | Promise<T>,
   ): Promise<T> {
     const { signal, timeoutMs = this.timeoutMs } = options;
     signal?.throwIfAborted();
@@ -139,9 +139,9 @@ export class Connection {
       const target = withQuery(path, options);
       const { response, body } = await this.#send(method, target, options, call.signal);
       body.once("close", release);
-      const chunks = chunksOf(body, failure);
+      const chunks = readChunks(body, failure);
       const { statusCode: status = 0 } = response;
-      if (status >= 400) throw refusal(response, await readText(chunks));
+      if (status >= 400) throw parseErrorResponse(response, await readText(chunks));
       return await read({ response, chunks, startDeadline });
     } catch (error) {
       release();
@@ -183,7 +183,7 @@ export class Connection {
         else upload(content, sent);
       });
     } catch (error) {
-      if (signal.aborted || content !== undefined || !canRepeat(sent, error)) throw error;
+      if (signal.aborted || content !== undefined || !canRetry(sent, error)) throw error;
       return this.#send(method, path, options, signal);
     }
   }
@@ -257,12 +257,12 @@ function upload(content: AsyncIterable<Uint8Array>, sent: Writable): void {
 }
 
 /** Whether the node had closed a reused connection, and the request either did not arrive or changes nothing. */
-function canRepeat({ reusedSocket, method }: ClientRequest, error: unknown): boolean {
+function canRetry({ reusedSocket, method }: ClientRequest, error: unknown): boolean {
   const { code } = error as NodeJS.ErrnoException;
   return reusedSocket && (code === "EPIPE" || (code === "ECONNRESET" && method === "GET"));
 }
 
-async function* chunksOf(
+async function* readChunks(
   body: Readable,
   failure: (cause: unknown) => unknown,
 ): AsyncGenerator<Buffer> {
@@ -279,7 +279,10 @@ async function readText(chunks: AsyncIterable<Buffer>): Promise<string> {
   return Buffer.concat(all).toString();
 }
 
-function refusal({ statusCode: status = 0, headers }: IncomingMessage, body: string): ClientError {
+function parseErrorResponse(
+  { statusCode: status = 0, headers }: IncomingMessage,
+  body: string,
+): ClientError {
   let message = body.trim() || "the node gave no reason";
   try {
     const json = JSON.parse(body) as { readonly message?: unknown };

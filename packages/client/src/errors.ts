@@ -63,7 +63,7 @@ export function hasReason(error: unknown, reason: ClientErrorReason): boolean {
 }
 
 /** Whether an error may be transient, caused by an election or a manager restart. */
-export function mayPass(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   return isClientError(error) && (error.code !== "refused" || error.status === 503);
 }
 
@@ -71,7 +71,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-export function invalidAnswer(reason: string): ClientError {
+export function invalidResponse(reason: string): ClientError {
   return new ClientError(
     "invalid-answer",
     `the node sent an invalid answer: ${reason}. Check that this is the socket of a node.`,
@@ -83,6 +83,6 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (cause) {
-    throw invalidAnswer(messageOf(cause));
+    throw invalidResponse(messageOf(cause));
   }
 }

@@ -18,10 +18,10 @@ export interface Exec {
 }
 
 /** Returns a connection pinned to the node behind `socket`, for clients that switch between nodes. */
-export type SameNode = (socket: Duplex) => Connection;
+export type PinConnection = (socket: Duplex) => Connection;
 
 export async function exec(
-  { http, sameNode }: { readonly http: Connection; readonly sameNode: SameNode },
+  { http, sameNode }: { readonly http: Connection; readonly sameNode: PinConnection },
   task: string,
   config: ExecConfigJson,
   options?: CallOptions,

@@ -1,4 +1,4 @@
-import { ClientError, invalidAnswer } from "./errors.ts";
+import { ClientError, invalidResponse } from "./errors.ts";
 
 const HEADER_BYTES = 8;
 const STREAM_STDERR = 2;
@@ -27,7 +27,7 @@ export async function* readFrames(chunks: AsyncIterable<Buffer>): AsyncGenerator
       neededBytes = HEADER_BYTES;
       if (data.length - at < neededBytes) break;
       neededBytes += data.readUInt32BE(at + 4);
-      if (neededBytes > FRAME_BYTES_MAX) throw invalidAnswer("a frame of the output is too long");
+      if (neededBytes > FRAME_BYTES_MAX) throw invalidResponse("a frame of the output is too long");
       if (data.length - at < neededBytes) break;
       yield outputOf(data[at], data.subarray(at + HEADER_BYTES, at + neededBytes));
       at += neededBytes;
@@ -52,7 +52,7 @@ export async function* readLines(
   for await (const chunk of chunks) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
     rest = lines.pop() ?? "";
-    if (rest.length > lengthMax) throw invalidAnswer("a line is too long");
+    if (rest.length > lengthMax) throw invalidResponse("a line is too long");
     yield* lines;
   }
   if (rest !== "") yield rest;

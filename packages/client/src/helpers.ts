@@ -10,7 +10,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export const STACK_LABEL = "com.docker.stack.namespace";
 
 /** The services of a stack, also of one that `docker stack deploy` has deployed. */
-export function servicesOfStack(
+export function listStackServices(
   client: { readonly services: Services },
   name: string,
 ): Promise<ServiceJson[]> {

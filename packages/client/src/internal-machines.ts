@@ -3,10 +3,10 @@
  * without SSH and TLS.
  * @packageDocumentation
  */
-export { SSH_LABEL, sshAddressOf } from "./contexts/follow-managers.ts";
+export { SSH_LABEL, sshAddressOf } from "./contexts/sync-managers.ts";
 export { SSH_TIMEOUT_MS } from "./contexts/limits.ts";
 export { createRemoteClient, NoMachineError } from "./contexts/managers.ts";
 export { Ssh, withSwarmNode } from "./contexts/ssh.ts";
 export { explainTlsFailure, TlsMachine } from "./contexts/tls-machine.ts";
 export { type Machine, MachineFailure } from "./contexts/tunnel.ts";
-export { machinesOf, withMachines, withManagers } from "./contexts/with-machines.ts";
+export { loadMachines, withMachines, withManagers } from "./contexts/with-machines.ts";

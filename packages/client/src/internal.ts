@@ -24,7 +24,7 @@ export {
   type Context,
   contextOf,
   credentialsFolder,
-  credentialsOf,
+  loadCredentials,
   currentContext,
   deleteCredentials,
   findContext,
@@ -36,10 +36,10 @@ export {
   storeUserContext,
   urlsOf,
   type UserContext,
-  variable,
+  readEnvVariable,
   writeContexts,
 } from "./contexts/store.ts";
-export { writeWhole } from "./contexts/write-whole.ts";
+export { writeFileAtomically } from "./contexts/atomic-write.ts";
 export { reasonOfEarlierServiceStatus, reasonOfEarlierSwarmError } from "./earlier-releases.ts";
 export { hasReason, messageOf } from "./errors.ts";
 export {
@@ -50,11 +50,11 @@ export {
   isUnanswered,
   onAbort,
   quote,
-  servicesOfStack,
+  listStackServices,
   STACK_LABEL,
 } from "./helpers.ts";
 export { managerCountWarning } from "./manager-count.ts";
-export { type OutageRule, outlastOutage } from "./outage.ts";
+export { type OutageRetryPolicy, retryDuringOutage } from "./outage.ts";
 export { mapLimited } from "./map-limited.ts";
 export { isPublicAddress } from "./public-address.ts";
 export { waitFor, type WaitOptions } from "./wait-for.ts";

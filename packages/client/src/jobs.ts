@@ -1,7 +1,7 @@
 import { sleep } from "./clock.ts";
 import type { Connection } from "./connection.ts";
 import { endpoints } from "./endpoints/table.ts";
-import { ClientError, mayPass } from "./errors.ts";
+import { ClientError, isTransient } from "./errors.ts";
 import type { CallOptions } from "./options.ts";
 import type { JobJson, JobRunJson } from "./types/job.ts";
 
@@ -50,7 +50,7 @@ export function createJobs(http: Connection): Jobs {
         } catch (error) {
           // The run survives an election, and a restart of this manager.
           const isLate = clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs);
-          if (!mayPass(error) || isLate || options.signal?.aborted === true) throw error;
+          if (!isTransient(error) || isLate || options.signal?.aborted === true) throw error;
         }
         if (run === undefined)
           throw new ClientError("refused", `run ${begun.Number} of ${name} is no longer kept`);

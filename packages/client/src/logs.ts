@@ -4,7 +4,7 @@ import { endpoints } from "./endpoints/table.ts";
 import { parseJson } from "./errors.ts";
 import { readLines } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
-import { type LogOptions, seconds, type Time } from "./streams.ts";
+import { type LogOptions, toUnixSeconds, type Time } from "./streams.ts";
 import type { FoundLineJson, MissingLogsJson, PrunedLogsJson } from "./types/logs.ts";
 
 /** A line of a log has up to 1 MiB, and JSON needs up to six characters for a byte. */
@@ -32,7 +32,7 @@ export function createLogs(http: Connection): Logs {
   return {
     async *search(options) {
       const { stack, names, grep, follow, tail, since, until } = options;
-      const times = { since: seconds(since), until: seconds(until) };
+      const times = { since: toUnixSeconds(since), until: toUnixSeconds(until) };
       const query = { stack, names: names?.join(), grep, follow, tail, ...times };
       try {
         const { chunks } = await http.open(

@@ -2,7 +2,7 @@ import { type Clock, sleep, systemClock } from "./clock.ts";
 import { type ClientError, isClientError } from "./errors.ts";
 
 /** Which errors count as an outage, and how long a caller waits for its end. */
-export interface OutageRule {
+export interface OutageRetryPolicy {
   readonly isOutage: (error: ClientError) => boolean;
   /** Counts from the first failure. */
   readonly outageMsMax: number;
@@ -18,8 +18,8 @@ export interface OutageOptions {
 }
 
 /** Retries a call during an election, or while the manager is unavailable. Throws the last error when it gives up. */
-export async function outlastOutage<T>(
-  { isOutage, outageMsMax, retryMs }: OutageRule,
+export async function retryDuringOutage<T>(
+  { isOutage, outageMsMax, retryMs }: OutageRetryPolicy,
   { signal, clock = systemClock, onOutage }: OutageOptions,
   call: () => Promise<T>,
 ): Promise<T> {

@@ -52,7 +52,7 @@ export interface Services extends Collection<ServiceJson> {
   ): Promise<RebalanceJson>;
 }
 
-interface Answer {
+interface ServiceWriteResponse {
   readonly Warnings: readonly string[] | null;
 }
 
@@ -69,17 +69,21 @@ export function createServices(http: Connection): Services {
       how,
       options,
     );
-    return { ID: id, Warnings: (answer as Answer).Warnings ?? [] };
+    return { ID: id, Warnings: (answer as ServiceWriteResponse).Warnings ?? [] };
   };
   return {
     ...common,
     explain: (id, options) => http.call(endpoints.explainService, { ...options, params: { id } }),
     list: (options) => common.list({ ...options, query: { status: options?.status } }),
     create: async (body, options) => {
-      const created = await http.json<Answer & { ID: string }>("POST", "/services/create", {
-        ...withAuth(options),
-        body,
-      });
+      const created = await http.json<ServiceWriteResponse & { ID: string }>(
+        "POST",
+        "/services/create",
+        {
+          ...withAuth(options),
+          body,
+        },
+      );
       return { ID: created.ID, Warnings: created.Warnings ?? [] };
     },
     update: (name, how, options) => change(name, how, withAuth(options)),

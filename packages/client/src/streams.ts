@@ -60,7 +60,7 @@ export async function* readLogs(
     timestamps: 1,
     follow,
     tail,
-    since: seconds(since),
+    since: toUnixSeconds(since),
   };
   try {
     const { response, chunks } = await http.open("GET", path, { ...options, query });
@@ -87,7 +87,11 @@ export async function* readEvents(
   options: EventOptions = {},
 ): AsyncGenerator<EventMessage> {
   const { since, until, filters } = options;
-  const query = { since: seconds(since), until: seconds(until), filters: encodeFilters(filters) };
+  const query = {
+    since: toUnixSeconds(since),
+    until: toUnixSeconds(until),
+    filters: encodeFilters(filters),
+  };
   try {
     for await (const json of readLines(http.stream("GET", "/events", { ...options, query }))) {
       const event = parseJson(json) as EventJson;
@@ -99,6 +103,6 @@ export async function* readEvents(
   }
 }
 
-export function seconds(time: Time | undefined): string | undefined {
+export function toUnixSeconds(time: Time | undefined): string | undefined {
   return time instanceof Date ? (time.getTime() / 1_000).toFixed(3) : time;
 }

@@ -1,7 +1,7 @@
 import type { Connection } from "./connection.ts";
 import { requestTo } from "./endpoints/endpoint.ts";
 import { endpoints } from "./endpoints/table.ts";
-import { ClientError, mayPass, parseJson } from "./errors.ts";
+import { ClientError, isTransient, parseJson } from "./errors.ts";
 import { readFrames } from "./frames.ts";
 import type { CallOptions } from "./options.ts";
 import type { ExportNoteJson, PinnedVolumeJson, VolumeHistoryJson } from "./types/volume.ts";
@@ -219,7 +219,7 @@ async function waitForMove(
       answeredAtMs = clock.now();
     } catch (error) {
       // The move survives an election, and a restart of this manager.
-      if (!mayPass(error) || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
+      if (!isTransient(error) || clock.now() - answeredAtMs > (options.timeoutMs ?? http.timeoutMs))
         throw error;
     }
   }

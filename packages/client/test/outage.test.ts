@@ -1,9 +1,9 @@
 import { expect, test, vi } from "vitest";
 import type { Clock } from "../src/clock.ts";
-import { ClientError, mayPass } from "../src/errors.ts";
-import { outlastOutage } from "../src/outage.ts";
+import { ClientError, isTransient } from "../src/errors.ts";
+import { retryDuringOutage } from "../src/outage.ts";
 
-const rule = { isOutage: mayPass, outageMsMax: 1_000, retryMs: 400 };
+const rule = { isOutage: isTransient, outageMsMax: 1_000, retryMs: 400 };
 const noLeader = new ClientError("refused", "no leader", { status: 503 });
 
 /** Options with a clock whose timers fire without a real wait. */
@@ -26,7 +26,7 @@ test("a call is repeated until the outage ends, which is reported once", async (
   const { options } = setUp();
   const call = vi.fn<() => Promise<string>>().mockResolvedValue("done");
   call.mockRejectedValueOnce(noLeader).mockRejectedValueOnce(noLeader);
-  await expect(outlastOutage(rule, options, call)).resolves.toBe("done");
+  await expect(retryDuringOutage(rule, options, call)).resolves.toBe("done");
   expect(options.onOutage.mock.calls).toEqual([[noLeader]]);
 });
 
@@ -37,7 +37,7 @@ test("the deadline counts from the first failure, also after a long call", async
     advance(10 * rule.outageMsMax);
     return Promise.reject(noLeader);
   });
-  await expect(outlastOutage(rule, options, call)).rejects.toBe(noLeader);
+  await expect(retryDuringOutage(rule, options, call)).rejects.toBe(noLeader);
   expect(call).toHaveBeenCalledTimes(4);
 });
 
@@ -45,7 +45,7 @@ test.each([new ClientError("refused", "no such stack", { status: 404 }), new Err
   "the error '%s' is not an outage",
   async (error) => {
     const call = vi.fn(() => Promise.reject(error));
-    await expect(outlastOutage(rule, setUp().options, call)).rejects.toBe(error);
+    await expect(retryDuringOutage(rule, setUp().options, call)).rejects.toBe(error);
     expect(call).toHaveBeenCalledOnce();
   },
 );
@@ -54,6 +54,6 @@ test("an aborted caller does not repeat the call", async () => {
   const { options, abort } = setUp();
   abort.abort();
   const call = vi.fn(() => Promise.reject(noLeader));
-  await expect(outlastOutage(rule, options, call)).rejects.toBe(noLeader);
+  await expect(retryDuringOutage(rule, options, call)).rejects.toBe(noLeader);
   expect(call).toHaveBeenCalledOnce();
 });

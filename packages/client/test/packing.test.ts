@@ -4,8 +4,8 @@ import { buffer } from "node:stream/consumers";
 import { brotliCompressSync, constants } from "node:zlib";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { blocksIn, compressForLink } from "../src/packing/compression.ts";
-import { applyDelta, deltaOf } from "../src/packing/delta.ts";
+import { decodeBlocks, compressForLink } from "../src/packing/compression.ts";
+import { applyDelta, encodeDelta } from "../src/packing/delta.ts";
 import { BLOCK_BYTES_MAX, LINK_SAMPLE_BYTES } from "../src/packing/limits.ts";
 import { readIndex, writeIndex } from "../src/packing/pieces.ts";
 
@@ -36,7 +36,7 @@ function inChunks(bytes: Buffer, size = 50_000): Readable {
 
 const unpack = (packed: Buffer, base: Buffer = Buffer.alloc(0), chunkBytes?: number) =>
   buffer(
-    applyDelta(blocksIn(inChunks(packed, chunkBytes)), (position, bytesMax) =>
+    applyDelta(decodeBlocks(inChunks(packed, chunkBytes)), (position, bytesMax) =>
       Promise.resolve(base.subarray(position, position + Math.min(bytesMax, 70_000))),
     ),
   );
@@ -46,7 +46,7 @@ async function transfer(base: Buffer, content: Buffer, chunkBytes?: number): Pro
   const index = new Map<string, number>();
   const listed = await buffer(writeIndex([{ position: 0, content: inChunks(base) }]));
   await readIndex(inChunks(listed, chunkBytes), index);
-  const blocks = deltaOf(inChunks(content, chunkBytes), index);
+  const blocks = encodeDelta(inChunks(content, chunkBytes), index);
   const packed = await buffer(compressForLink(blocks, { qualities: [2], now: () => 0 }));
   expect((await unpack(packed, base, chunkBytes)).equals(content)).toBe(true);
   return packed.length;

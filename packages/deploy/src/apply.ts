@@ -13,7 +13,7 @@ import { type Deployment, deploymentOf, repeatWhileDown } from "./deployment.ts"
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
 import type { DeployOptions, RollbackOptions } from "./options.ts";
-import type { PreparedFolders, ProjectData } from "./volumes/project-data.ts";
+import type { PreparedFolders, VolumeSeeder } from "./volumes/volume-seeder.ts";
 
 /** A deployment or a rollback that has succeeded. @sealed */
 export interface DeployResult {
@@ -46,7 +46,7 @@ export async function applyToStack(
   deployment: Deployment,
   given: DeployRequestJson,
   options: DeployOptions & {
-    readonly data?: ProjectData;
+    readonly data?: VolumeSeeder;
     readonly source?: RevisionSourceJson | undefined;
     /** The folder from which `source` was read. */
     readonly directory?: string;
@@ -56,7 +56,7 @@ export async function applyToStack(
   const { force = false, detach = false, confirm, data } = options;
   // Managers of earlier releases refuse the field.
   const request = force ? { ...given, Force: true } : given;
-  const planned = await planInTurn(deployment, request);
+  const planned = await planWhenIdle(deployment, request);
   requireStandbys(request, planned);
   const skipsPoint = options.withoutPoint === true && planned.KeepsPoints === true;
   const plan = skipsPoint ? { ...planned, Point: undefined } : planned;
@@ -67,14 +67,14 @@ export async function applyToStack(
     const message = "the message is left out, because a manager has an earlier release";
     emit({ type: "notice", subject: stack, message });
   }
-  const { folders, newPaths = [], carryOut } = await planFolders(deployment, plan, data);
+  const { folders, newPaths = [], execute } = await planFolders(deployment, plan, data);
   await warnOfCommitOrder(deployment, plan, source?.Commit, options.directory);
   if (dryRun) return { stack, plan };
   const mustAsk =
     force || request.WithData === true || plan.Changes.length + folders.fills.length > 0;
   if (mustAsk && confirm !== undefined && !(await confirm(plan)))
     throw new DeployError("declined", "the plan was not applied. Nothing changed.");
-  await carryOut();
+  await execute();
   if (signal.aborted) throw aborted();
   // With the version, the request is safe to repeat.
   const submitted = {
@@ -85,7 +85,7 @@ export async function applyToStack(
     Author: authorOf(env),
     Source: source,
   };
-  const revision = (await submitInTurn(deployment, submitted))?.Number;
+  const revision = (await submitUnlessSuperseded(deployment, submitted))?.Number;
   if (revision === undefined) return applyToStack(deployment, given, options);
   if (revision === plan.Version && differs(source, plan.Present?.Source)) {
     const message = `nothing changed, so revision ${revision} keeps its commit and its message`;
@@ -126,7 +126,7 @@ export function requireStandbys(
 }
 
 /** Waits until no other deployment of the stack is in progress, and reports how far that is. Then resolves to the plan. */
-async function planInTurn(
+async function planWhenIdle(
   deployment: Deployment,
   request: DeployRequestJson,
 ): Promise<StackPlanJson> {
@@ -143,10 +143,10 @@ async function planInTurn(
 async function planFolders(
   { emit }: Deployment,
   plan: StackPlanJson,
-  data: ProjectData | undefined,
+  data: VolumeSeeder | undefined,
 ): Promise<PreparedFolders> {
   try {
-    const none = { folders: { fills: [], leftVolumes: [] }, carryOut: () => Promise.resolve() };
+    const none = { folders: { fills: [], leftVolumes: [] }, execute: () => Promise.resolve() };
     const prepared = (await data?.plan(plan)) ?? none;
     emit({ type: "data-planned", plan, folders: prepared.folders });
     return prepared;
@@ -157,7 +157,7 @@ async function planFolders(
 }
 
 /** Submits the request. Resolves to `undefined` if another deployment has started since the plan; the spec then needs a new plan. */
-async function submitInTurn(
+async function submitUnlessSuperseded(
   deployment: Deployment,
   request: DeployRequestJson,
 ): Promise<RevisionJson | undefined> {

@@ -5,13 +5,13 @@ import type { Source } from "@waggle/compose/stack";
 import {
   type ArchiveEntry,
   archiveEntryOf,
-  archiveOf,
+  streamArchive,
   type FolderEntry,
   listFolder,
 } from "./artifacts/archive.ts";
 import { readIgnoreFile } from "./artifacts/dockerignore.ts";
 import type { BlobReference } from "./artifacts/names.ts";
-import type { Shipment } from "./artifacts/shipment.ts";
+import type { ShipContext } from "./artifacts/ship-context.ts";
 import { ArtifactUpload, LAYER_TYPE, measure } from "./artifacts/upload.ts";
 import { BUNDLE_BYTES_MAX, BUNDLE_FILES_MAX, NOTICE_PATHS_MAX } from "./limits.ts";
 
@@ -30,20 +30,20 @@ interface BundleLayer {
 }
 
 /** Stores a folder as a bundle, and returns its digest. */
-export async function shipFolder(shipment: Shipment, source: FolderSource): Promise<string> {
+export async function shipFolder(shipment: ShipContext, source: FolderSource): Promise<string> {
   const listedAtMs = Date.now();
-  const { entries, notices } = await contentOf(source, shipment.leaveOut ?? []);
+  const { entries, notices } = await listBundle(source, shipment.leaveOut ?? []);
   for (const notice of notices) shipment.notify(source.name, notice);
   const layers = [];
   for (const layer of layersOf(entries, listedAtMs))
-    layers.push({ ...layer, ...(await blobOf(shipment, layer)), mediaType: LAYER_TYPE });
+    layers.push({ ...layer, ...(await hashLayer(shipment, layer)), mediaType: LAYER_TYPE });
   const digests = layers.map(({ digest }) => digest);
   const { name } = source;
   const running = shipment.running?.get(name)?.bundles ?? [];
   const upload = new ArtifactUpload(shipment, { kind: "bundle", name, layers: digests, running });
   const missing = await upload.missing(digests);
   for (const { digest, size, entries } of layers)
-    if (missing.has(digest)) await upload.sendLayer({ digest, size }, archiveOf(entries));
+    if (missing.has(digest)) await upload.sendLayer({ digest, size }, streamArchive(entries));
   const config = { mediaType: BUNDLE_MEDIA_TYPE, content: Buffer.from("{}") };
   return (await upload.finish(config, layers)).digest;
 }
@@ -74,13 +74,13 @@ function fingerprintOf(entries: readonly BundleEntry[], settledMs: number): stri
 }
 
 /** Returns the layer's digest and size. Reads the files only if one of them has changed since an earlier run. */
-async function blobOf(
-  { cache, signal }: Shipment,
+async function hashLayer(
+  { cache, signal }: ShipContext,
   { entries, fingerprint }: BundleLayer,
 ): Promise<BlobReference> {
-  if (fingerprint === undefined) return measure(archiveOf(entries), signal);
+  if (fingerprint === undefined) return measure(streamArchive(entries), signal);
   const key = `folder ${fingerprint}`;
-  const blob = cache.get(key) ?? (await measure(archiveOf(entries), signal));
+  const blob = cache.get(key) ?? (await measure(streamArchive(entries), signal));
   cache.set(key, blob);
   return blob;
 }
@@ -97,7 +97,7 @@ interface BundleEntry extends ArchiveEntry {
 }
 
 /** Lists a bundle. For a mounted folder, `notices` name all that differs from it. */
-async function contentOf(
+async function listBundle(
   { path: folder, mounted }: FolderSource,
   leaveOut: readonly string[],
 ): Promise<{ readonly entries: BundleEntry[]; readonly notices: string[] }> {

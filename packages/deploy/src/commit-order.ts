@@ -1,6 +1,6 @@
 import type { RevisionJson } from "@waggle/client";
 import type { Deployment } from "./deployment.ts";
-import { askGit } from "./git.ts";
+import { runGit } from "./git.ts";
 import { GIT_TIMEOUT_MS } from "./limits.ts";
 
 interface Replacement {
@@ -22,7 +22,7 @@ export async function commitOrderWarning(
   const running = present.Source?.Commit ?? commit;
   if (running === commit || !/^[\da-f]+$/.test(running)) return undefined;
   const ask: Ask = async (command) =>
-    (await askGit(context, command, { cwd, timeout: GIT_TIMEOUT_MS })).output.trim();
+    (await runGit(context, command, { cwd, timeout: GIT_TIMEOUT_MS })).output.trim();
   const counts = await ask(`rev-list --left-right --count ${running}...${commit} --`);
   const [, lost, gained] = /^(\d+)\s+(\d+)$/.exec(counts) ?? [];
   if (lost === "0") return undefined;

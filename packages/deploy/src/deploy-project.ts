@@ -11,7 +11,7 @@ import { translateProject, type Translation } from "@waggle/compose/stack";
 import type { DeployClient } from "./deploy-client.ts";
 import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
-import type { ShipOptions } from "./artifacts/shipment.ts";
+import type { ShipOptions } from "./artifacts/ship-context.ts";
 import {
   deployedServices,
   type Deployment,
@@ -24,7 +24,7 @@ import { ImageDetails } from "./images/image-details.ts";
 import type { DeployOptions } from "./options.ts";
 import { readRevisionSource } from "./revision-source.ts";
 import { shipSources } from "./ship.ts";
-import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
+import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
  * Deploys a Compose project as the stack of its name: builds its images, uploads them and its folders, applies the plan of
@@ -49,7 +49,7 @@ export async function deployProject(
   await repeatWhileDown(deployment, () => requireSchedules(client, spec));
   const timeout = timeoutMs === undefined ? undefined : Math.round(timeoutMs * 1e6);
   const request = { Spec: spec, OnFailure: onFailure, Timeout: timeout };
-  const data = new ProjectData(deployment, translated);
+  const data = new VolumeSeeder(deployment, translated);
   try {
     await data.settle();
     return await applyToStack(deployment, request, { ...options, data, source, directory });

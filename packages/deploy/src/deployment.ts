@@ -3,9 +3,9 @@ import {
   type Environment,
   isOneOff,
   isUnanswered,
-  type OutageRule,
-  outlastOutage,
-  servicesOfStack,
+  type OutageRetryPolicy,
+  retryDuringOutage,
+  listStackServices,
 } from "@waggle/client/internal";
 import type { Deployed } from "@waggle/compose/stack";
 import type { DeployClient } from "./deploy-client.ts";
@@ -34,7 +34,7 @@ export function deploymentOf(
 }
 
 /** The retry policy of deployments. Every call is idempotent, so even status 500, after which the swarm may have changed, is retried. */
-const DEPLOY_OUTAGE: OutageRule = {
+const DEPLOY_OUTAGE: OutageRetryPolicy = {
   isOutage: (error) => isUnanswered(error) || error.status >= 500,
   outageMsMax: DEPLOY_OUTAGE_MS_MAX,
   retryMs: DEPLOY_RETRY_MS,
@@ -46,7 +46,7 @@ export function repeatWhileDown<T>(
   call: () => Promise<T>,
 ): Promise<T> {
   const onOutage = (error: ClientError): void => emit({ type: "retrying", error });
-  return outlastOutage(DEPLOY_OUTAGE, { signal, onOutage }, call);
+  return retryDuringOutage(DEPLOY_OUTAGE, { signal, onOutage }, call);
 }
 
 /** The services of a stack, without its one-off commands. */
@@ -54,7 +54,7 @@ export async function deployedServices(
   client: DeployClient,
   stack: string,
 ): Promise<ServiceJson[]> {
-  return (await servicesOfStack(client, stack)).filter((service) => !isOneOff(service));
+  return (await listStackServices(client, stack)).filter((service) => !isOneOff(service));
 }
 
 /** Fetches the stack's deployed services and volumes. Volumes are included even if the stack was removed. */

@@ -103,7 +103,7 @@ interface Watch {
 /** Polls the stack, and reports each service whose state has changed. If progress stalls, reports why. */
 export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOptions): Watch {
   const { client, stack: name, signal, emit } = deployment;
-  const isNews = createNewsFilter();
+  const isNews = createChangeFilter();
   let last: StackJson | undefined;
   const explained = new Set<string>();
   let explainAtMs = Infinity;
@@ -165,7 +165,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
 }
 
 /** Creates a filter for repeated statuses. A service in a crash loop cycles through the same messages with a growing count. */
-function createNewsFilter(): (revision: number, service: StackServiceStatusJson) => boolean {
+function createChangeFilter(): (revision: number, service: StackServiceStatusJson) => boolean {
   const latest = new Map<string, string>();
   const steps = new Set<string>();
   return (revision, { Name, State, Message }) => {

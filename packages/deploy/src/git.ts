@@ -2,17 +2,17 @@ import { execFile } from "node:child_process";
 import type { Deployment } from "./deployment.ts";
 
 /** The output of a `git` command. `problem` is the reason if it failed. */
-export interface GitAnswer {
+export interface GitResult {
   readonly output: string;
   readonly problem?: string;
 }
 
 /** Runs `git` with the words of `command`. Never rejects. */
-export function askGit(
+export function runGit(
   { env, signal }: Pick<Deployment, "env" | "signal">,
   command: string,
   { cwd, timeout }: { readonly cwd: string; readonly timeout: number },
-): Promise<GitAnswer> {
+): Promise<GitResult> {
   const options = {
     cwd,
     // Errors in English, no lock that would disturb the user's own commands, and no network.

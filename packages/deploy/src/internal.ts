@@ -3,4 +3,4 @@
  * @packageDocumentation
  */
 export { type Deployment, repeatWhileDown } from "./deployment.ts";
-export { archiveEntryOf, archiveOf, listFolder } from "./artifacts/archive.ts";
+export { archiveEntryOf, streamArchive, listFolder } from "./artifacts/archive.ts";

@@ -2,7 +2,7 @@
 export const REGISTRY_TIMEOUT_MS = 5_000;
 
 /** How long a deployment waits for the local Engine's first response, and for a plugin or credential helper of `docker`. */
-export const DOCKER_ANSWER_TIMEOUT_MS = 10_000;
+export const DOCKER_RESPONSE_TIMEOUT_MS = 10_000;
 
 /** Timeout for the first byte of an Engine's response to a build or an image export. It first stores the context, or packs the image. */
 export const ENGINE_WORK_TIMEOUT_MS = 3_600_000;
@@ -14,7 +14,7 @@ export const GIT_TIMEOUT_MS = 5_000;
 export const MESSAGE_CHARACTERS_MAX = 200;
 
 /** Images and folders that a deployment builds and uploads at the same time. */
-export const SOURCES_AT_ONCE = 4;
+export const CONCURRENT_SOURCES_MAX = 4;
 
 /** The most files that one notice about a folder names. */
 export const NOTICE_PATHS_MAX = 20;

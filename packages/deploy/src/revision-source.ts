@@ -1,6 +1,6 @@
 import type { RevisionSourceJson } from "@waggle/client";
 import type { Deployment } from "./deployment.ts";
-import { askGit, type GitAnswer } from "./git.ts";
+import { runGit, type GitResult } from "./git.ts";
 import { GIT_TIMEOUT_MS, MESSAGE_CHARACTERS_MAX } from "./limits.ts";
 
 type Context = Pick<Deployment, "env" | "signal" | "emit">;
@@ -23,14 +23,14 @@ export async function readRevisionSource(
   context: Context,
   { directory, message, timeoutMs = GIT_TIMEOUT_MS }: SourceOptions,
 ): Promise<RevisionSourceJson | undefined> {
-  const ask = (command: string) => askGit(context, command, { cwd: directory, timeout: timeoutMs });
+  const ask = (command: string) => runGit(context, command, { cwd: directory, timeout: timeoutMs });
   const [log, status] = await Promise.all([
     ask("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%s"),
     ask("status --porcelain --untracked-files=normal"),
   ]);
   const [, commit, subject = ""] = /^([\da-f]{40}|[\da-f]{64})\n(.*)/s.exec(log.output) ?? [];
   const Message = shortLine(message ?? "") || shortLine(subject) || undefined;
-  const leaveOut = (what: string, { problem = "" }: GitAnswer): void => {
+  const leaveOut = (what: string, { problem = "" }: GitResult): void => {
     if (problem === "" || NO_COMMIT.test(problem) || context.signal.aborted) return;
     const text = `the revision does not record ${what}: ${shortLine(problem)}`;
     context.emit({ type: "notice", subject: "git", message: text });

@@ -5,7 +5,7 @@ import type { DeployClient } from "./deploy-client.ts";
 import { shipProject, translate } from "./deploy-project.ts";
 import { type Deployment, deploymentOf } from "./deployment.ts";
 import type { ApplyOptions } from "./options.ts";
-import { ProjectData, type TranslatedProject } from "./volumes/project-data.ts";
+import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
 /**
  * Prepares a service that is not deployed for a one-off command: builds and uploads its image and folders, and fills its
@@ -77,10 +77,10 @@ async function fillNewVolumes(
     ({ name, isNew, isFilled }) => isNew && isFilled && mounted.includes(name),
   );
   if (volumes.length === 0) return;
-  const data = new ProjectData(deployment, project);
+  const data = new VolumeSeeder(deployment, project);
   try {
     const plan = await deployment.client.stacks.plan(spec.Name, { Spec: spec });
-    await (await data.plan(plan, volumes)).carryOut();
+    await (await data.plan(plan, volumes)).execute();
   } finally {
     await data.close();
   }

@@ -2,12 +2,12 @@ import { ClientError, isClientError } from "@waggle/client";
 import { isUnanswered, messageOf, onAbort } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
-import type { ShipOptions } from "./artifacts/shipment.ts";
+import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createBuilders, type ImageShipment } from "./images/engines.ts";
 import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
-import { SOURCES_AT_ONCE } from "./limits.ts";
+import { CONCURRENT_SOURCES_MAX } from "./limits.ts";
 
 /**
  * Makes the images and folders of a stack available to the nodes, and returns the reference of each for the specs. The same
@@ -42,8 +42,8 @@ export async function shipSources(
   const images = sources.filter(({ kind }) => kind === "image");
   const others = sources.filter(({ kind }) => kind !== "image");
   await Promise.all([
-    ...Array.from({ length: 4 * SOURCES_AT_ONCE }, () => work(images)),
-    ...Array.from({ length: SOURCES_AT_ONCE }, () => work(others)),
+    ...Array.from({ length: 4 * CONCURRENT_SOURCES_MAX }, () => work(images)),
+    ...Array.from({ length: CONCURRENT_SOURCES_MAX }, () => work(others)),
   ]);
   if (!stop.signal.aborted)
     await details?.copyPrivateImages(shipment).catch((cause: unknown) => stop.abort(cause));

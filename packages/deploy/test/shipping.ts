@@ -5,14 +5,14 @@ import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { type Client, ClientError, type RequestOptions } from "@waggle/client";
-import { applyDelta, blocksIn, writeIndex } from "@waggle/client/internal/packing";
+import { applyDelta, decodeBlocks, writeIndex } from "@waggle/client/internal/packing";
 import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
 import { deploymentOf } from "../src/deployment.ts";
 import type { DeployEvent } from "../src/events.ts";
 import type { ImageDetails } from "../src/images/image-details.ts";
 import { shipSources } from "../src/ship.ts";
-import type { ShipOptions } from "../src/artifacts/shipment.ts";
+import type { ShipOptions } from "../src/artifacts/ship-context.ts";
 
 export function digestOf(bytes: Uint8Array): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
@@ -108,7 +108,7 @@ export function createManager(request?: Client["request"]) {
     const packed = await buffer(options.content!);
     link.packedBytes = packed.length;
     const base = Buffer.concat(basesOf(options).map((blob) => blobs.get(blob.digest)!));
-    const content = applyDelta(blocksIn(Readable.from([packed])), (position, bytesMax) =>
+    const content = applyDelta(decodeBlocks(Readable.from([packed])), (position, bytesMax) =>
       Promise.resolve(base.subarray(position, position + bytesMax)),
     );
     return artifacts.upload({ digest, size: Number(options.query?.["size"]), content });

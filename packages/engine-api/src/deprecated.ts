@@ -1,9 +1,9 @@
 // Earlier releases exported these names from the main entry point, so they stay there.
 export {
   /** @deprecated Internal to Waggle's packages. */
-  hasStack,
+  canAccessStack as hasStack,
   /** @deprecated Internal to Waggle's packages. */
-  publicError,
+  redactError as publicError,
   /** @deprecated Internal to Waggle's packages. */
-  withoutCause,
+  redactCause as withoutCause,
 } from "./internal.ts";

@@ -118,7 +118,7 @@ export interface Named {
 }
 
 /** Returns the objects that match by full id, else by name, else by id prefix. */
-export function objectsCalled<T extends Named>(objects: readonly T[], wanted: string): T[] {
+export function matchByIdOrName<T extends Named>(objects: readonly T[], wanted: string): T[] {
   const exact = objects.find(({ id }) => id === wanted);
   if (exact !== undefined) return [exact];
   // An empty string matches neither objects without a name nor every id.

@@ -2,5 +2,5 @@
  * Exports for other Waggle packages only. They can change in any release.
  * @packageDocumentation
  */
-export { hasStack } from "./access/access.ts";
-export { publicError, withoutCause } from "./access/public-texts.ts";
+export { canAccessStack } from "./access/access.ts";
+export { redactError, redactCause } from "./access/redact-messages.ts";

@@ -111,7 +111,7 @@ export const VOLUME_UPLOAD_IDLE_MS_MAX = 300_000;
 export const VOLUME_EXPORT_HELD_BYTES: number = 4 * 1024 * 1024;
 
 /** How long the response to a move waits for the nodes to report their copy method. */
-export const VOLUME_WAY_WAIT_MS = 5_000;
+export const VOLUME_COPY_METHOD_WAIT_MS = 5_000;
 
 /** Tasks with which the log of a stack begins. With more, ended tasks are omitted. If that is not enough, it is refused. */
 export const STACK_LOG_TASKS_MAX = 500;

@@ -1,9 +1,9 @@
 import type { SwimConfig } from "./config.ts";
-import type { Guard } from "./guard.ts";
+import type { CallbackGuard } from "./callback-guard.ts";
 import type { SwimHooks } from "./hooks.ts";
 import { noBytes } from "./codec/bytes.ts";
 import { ackPayloadBytesMax, streamHeaderBytes } from "./limits.ts";
-import { requireType } from "./mistakes.ts";
+import { requireType } from "./argument-checks.ts";
 
 const NAMES = [
   "mayJoin",
@@ -32,7 +32,7 @@ export function bindHooks(hooks: SwimHooks | undefined): SwimHooks {
 }
 
 /** Wraps an application's hooks, so that the core gets only results of the right type. */
-export function guardHooks(hooks: SwimHooks, guard: Guard, config: SwimConfig): SwimHooks {
+export function guardHooks(hooks: SwimHooks, guard: CallbackGuard, config: SwimConfig): SwimHooks {
   const { mayJoin, mayMerge, userState, mergeUserState } = hooks;
   const { distributors, ackPayload, onRoundTrip, onExtension } = hooks;
   const bytesMax = config.streamBytesMax - streamHeaderBytes;

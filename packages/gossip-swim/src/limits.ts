@@ -55,7 +55,7 @@ export const userMessageBytesMax = 1024;
 export const userMessagesMax = 4096;
 
 /** Suspicions that `explain` remembers. Failure mode: the oldest is forgotten. */
-export const storiesMax = 1024;
+export const suspicionHistoriesMax = 1024;
 
 /** Bytes of an entry in a state exchange without name and meta, and of the message header; rounded up. */
 export const stateEntryBytes = 100;

@@ -7,7 +7,7 @@ import { defaultVersions } from "./codec/message/versions.ts";
 import { encodeText } from "./codec/text.ts";
 import { SwimError } from "./errors.ts";
 import { bindHooks, guardHooks } from "./guard-hooks.ts";
-import { Guard } from "./guard.ts";
+import { CallbackGuard } from "./callback-guard.ts";
 import { ipBytes } from "./ip.ts";
 import {
   metaBytesMax,
@@ -18,7 +18,7 @@ import {
   streamBytesRange,
   versionsBytes,
 } from "./limits.ts";
-import { checkRandom, requireBytes, requireMethods, requireType } from "./mistakes.ts";
+import { checkRandom, requireBytes, requireMethods, requireType } from "./argument-checks.ts";
 import { checkAddress } from "./parse-address.ts";
 import { lanProfile, localProfile, memberlistProfile, wanProfile } from "./profiles.ts";
 
@@ -133,7 +133,7 @@ export function resolveSwimOptions(options: SwimOptions): ResolvedSwimOptions {
     random: { next: () => checkRandom(random.next()) },
     config,
     versions,
-    hooks: guardHooks(bindHooks(options.hooks), new Guard(onHookError), config),
+    hooks: guardHooks(bindHooks(options.hooks), new CallbackGuard(onHookError), config),
     known: options.known ?? [],
     directory: options.directory,
   };

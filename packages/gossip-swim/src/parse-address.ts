@@ -1,7 +1,7 @@
 import type { Address } from "./address.ts";
 import { SwimError } from "./errors.ts";
 import { ipBytes } from "./ip.ts";
-import { mistake } from "./mistakes.ts";
+import { invalidValueError } from "./argument-checks.ts";
 
 const pattern = /^(?:\[([^\s\]]+)\]|([^\s,/:[\]]+))(?::(\d+))?$/;
 
@@ -15,7 +15,7 @@ export function parseAddress(text: string, portDefault: number): Address | undef
 
 /** @throws SwimError `invalid-argument` */
 export function parseSeeds(seeds: readonly (Address | string)[], portDefault: number): Address[] {
-  if (!Array.isArray(seeds)) throw mistake("the seeds must be an array", seeds);
+  if (!Array.isArray(seeds)) throw invalidValueError("the seeds must be an array", seeds);
   return seeds.map((seed: Address | string) => {
     if (typeof seed !== "string") return checkAddress(seed, "a seed");
     const what = `the seed ${JSON.stringify(seed)}`;
@@ -30,12 +30,13 @@ export function checkAddress(address: Address, what: string): Address {
   requireHost(address, what);
   const { port } = address;
   if (Number.isInteger(port) && port >= 1 && port <= 65_535) return address;
-  throw mistake(`the port of ${what} must be 1 to 65535`, port);
+  throw invalidValueError(`the port of ${what} must be 1 to 65535`, port);
 }
 
 /** @throws SwimError `invalid-argument` */
 export function requireHost(address: Partial<Address> | undefined, what: string): void {
   if (typeof address?.host === "string") return;
-  if (typeof address !== "object") throw mistake(`${what} must be { host, port }`, address);
+  if (typeof address !== "object")
+    throw invalidValueError(`${what} must be { host, port }`, address);
   throw new SwimError("invalid-argument", `${what} needs a host`);
 }

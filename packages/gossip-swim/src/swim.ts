@@ -2,7 +2,7 @@ import type { Address, Seed } from "./address.ts";
 import type { StreamMessage } from "./codec/wire-messages.ts";
 import type { SwimConfig } from "./config.ts";
 import type { Effect, StreamId, Timer } from "./core/effects.ts";
-import type { SuspicionStory } from "./core/members/stories.ts";
+import type { SuspicionStory } from "./core/members/suspicion-history.ts";
 import type { Member, MemberState } from "./member.ts";
 
 /** Counters since the start, and current sizes. @sealed */

@@ -9,7 +9,7 @@ export type MissingPart =
   | { readonly kind: "root" };
 
 /** Why a host does not support something. */
-interface Lack {
+interface UnsupportedReason {
   readonly reason: string;
   readonly missing?: MissingPart;
 }
@@ -77,7 +77,7 @@ export async function hasIpv6(system: HostSystem): Promise<boolean> {
 export async function missingWireGuard(
   system: HostSystem,
   devicePrefix: string,
-): Promise<Lack | undefined> {
+): Promise<UnsupportedReason | undefined> {
   const works = async (program: string, ...args: string[]): Promise<boolean> =>
     (await system.run(program, args)).exitCode === 0;
   if (!(await hasIpv6(system))) {
@@ -103,7 +103,7 @@ export async function missingWireGuard(
 async function missingProgram(
   system: HostSystem,
   program: keyof typeof PACKAGES,
-): Promise<Lack | undefined> {
+): Promise<UnsupportedReason | undefined> {
   const { exitCode, errors } = await system.run(program, ["-V"]);
   if (exitCode === 0) return undefined;
   const name = PACKAGES[program];
@@ -114,7 +114,7 @@ async function missingProgram(
 async function missingTunnels(
   system: HostSystem,
   options: { readonly devicePrefix: string; readonly vxlanPort: number },
-): Promise<Lack | undefined> {
+): Promise<UnsupportedReason | undefined> {
   const device = `${options.devicePrefix}x-probe`;
   const port = String(options.vxlanPort);
   const add = ["link", "add", device, "type", "vxlan", "id", "1", "dstport", port];
@@ -136,7 +136,7 @@ async function missingTunnels(
 async function missingTableFeature(
   system: HostSystem,
   options: TableOptions,
-): Promise<Lack | undefined> {
+): Promise<UnsupportedReason | undefined> {
   const probe = { ...options, table: `${options.table}_probe` };
   const commands = `${tableCommands(ipv4Table(probe)).join("\n")}\n`;
   const { exitCode, errors } = await system.run("nft", ["-c", "-f", "-"], commands);

@@ -29,7 +29,7 @@ export const MTU_MAX = 65_485;
  * Characters of a transaction that is sent to the running `nft`. Longer ones are passed to a new process, which reads
  * them faster.
  */
-export const TRANSACTION_IN_CONVERSATION_CHARS_MAX: number = 64 * 1024;
+export const COPROCESS_TRANSACTION_CHARS_MAX: number = 64 * 1024;
 
 /** Characters after which the running `nft` is replaced at the next comparison, because it keeps them in memory. */
 export const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
@@ -74,7 +74,7 @@ export const NAMES_SAVE_INTERVAL_MS = 1_000;
 export const NAMES_SAVED_PER_SECOND = 2_000;
 
 /** How often the fallback DNS server checks whether the next process has taken over. */
-export const STAND_IN_POLL_MS = 1_000;
+export const FALLBACK_DNS_POLL_MS = 1_000;
 
 /** Default UDP port of the tunnels: the registered port of VXLAN. */
 export const VXLAN_PORT_DEFAULT = 4_789;

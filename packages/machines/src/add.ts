@@ -5,22 +5,22 @@ import { MachineError } from "./errors.ts";
 import { admit } from "./firewall/admit.ts";
 import { reconnectManagers } from "./firewall/reconnect.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
-import { Login } from "./install/login.ts";
-import { missingForEncryption, offerPrograms } from "./install/programs.ts";
-import { surveyMachine } from "./install/survey.ts";
+import { RemoteShell } from "./install/remote-shell.ts";
+import { missingForEncryption, offerPrograms } from "./install/prerequisites.ts";
+import { gatherFacts } from "./install/machine-facts.ts";
 import type { Session } from "./session.ts";
 import { type SetupResult, wasRemoved } from "./setup-messages.ts";
 import { type Addresses, findAddresses, resolveAddress } from "./swarm/addresses.ts";
-import { addressOfFirst, createSwarm, joinSwarm, type NodeChoices } from "./swarm/enter.ts";
+import { addressOfFirst, createSwarm, joinSwarm, type NewNodeOptions } from "./swarm/init-join.ts";
 import { findSwarm, type FoundSwarm } from "./swarm/find-swarm.ts";
 import { retireFormerNodes } from "./swarm/former-nodes.ts";
 import { contextOfSession, nameOf, recordAddress } from "./swarm/inventory.ts";
-import { meetOnlyNode, moveNode, type Mover } from "./swarm/move.ts";
+import { meetOnlyNode, moveNode, type Mover } from "./swarm/change-address.ts";
 import { canConnect, checkPorts } from "./swarm/ports.ts";
 import { awaitReady, warnOfManagerCount } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine add`. */
-export interface AddOptions extends NodeChoices, InstallOptions {
+export interface AddOptions extends NewNodeOptions, InstallOptions {
   /** Whether to install missing programs. Default: ask. */
   readonly install?: boolean | undefined;
   /** Whether to add rules to ufw and firewalld, on this machine and the others. Default: ask. */
@@ -34,17 +34,17 @@ export interface AddOptions extends NodeChoices, InstallOptions {
 }
 
 /** The context of one `machine add` command. */
-interface Addition {
+interface AddContext {
   readonly session: Session;
   readonly options: AddOptions;
   readonly installer: Installer;
-  readonly login: Login;
+  readonly login: RemoteShell;
   readonly addresses: Addresses;
   readonly swarm: FoundSwarm;
 }
 
 /** The machine after its node has started. */
-interface Installed extends Addition {
+interface InstalledMachine extends AddContext {
   readonly setup: SetupResult;
   readonly encrypts: boolean;
   readonly client: Client;
@@ -59,7 +59,7 @@ export async function addMachine(
   const { env, signal } = session;
   const managers = contextOfSession(session, true).machines.map((each) => new Ssh(each, env));
   const ssh = new Ssh(address, env, "now");
-  const survey = await surveyMachine(ssh, signal);
+  const facts = await gatherFacts(ssh, signal);
   const swarm = await findSwarm(managers, address, signal);
   if (swarm.type === "none" && options.role === "worker")
     throw new MachineError(
@@ -71,13 +71,13 @@ export async function addMachine(
       "invalid-argument",
       "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
     );
-  const addition: Addition = {
+  const addition: AddContext = {
     session,
     options,
     swarm,
     installer: new Installer(session, options),
-    addresses: await findAddresses(ssh, survey),
-    login: await Login.open(ssh, survey, session, options.sudo),
+    addresses: await findAddresses(ssh, facts),
+    login: await RemoteShell.open(ssh, facts, session, options.sudo),
   };
   const installed = await install(addition);
   if (swarm.type === "unknown") await reconnectManagers(ssh, managers, session, options.openPorts);
@@ -85,20 +85,22 @@ export async function addMachine(
     const machine = { ...addition, ...installed, client };
     if (swarm.type === "serving")
       return withMachines(managers, signal, (manager) => enter(machine, manager));
-    await becomeFirst(machine);
+    await bootstrapSwarm(machine);
     return enter(machine, client);
   });
 }
 
-async function install(addition: Addition): Promise<Pick<Installed, "setup" | "encrypts">> {
+async function install(
+  addition: AddContext,
+): Promise<Pick<InstalledMachine, "setup" | "encrypts">> {
   const { session, options, swarm, login, addresses } = addition;
-  const { survey, ssh, isRoot } = login;
+  const { facts, ssh, isRoot } = login;
   const own = addressOfFirst(options, addresses) ?? options.listenAddr ?? "";
   const demanded = swarm.type === "serving" ? swarm.encrypts : options.encrypt;
-  let encrypts = isRoot && (demanded ?? isPublicAddress(await resolveAddress(own, survey)));
+  let encrypts = isRoot && (demanded ?? isPublicAddress(await resolveAddress(own, facts)));
   const setup = await addition.installer.install(login, async () => {
     const mustRestart = await offerPrograms(login, { encrypts, install: options.install }, session);
-    if (!mustRestart && missingForEncryption(survey).length > 0) encrypts = false;
+    if (!mustRestart && missingForEncryption(facts).length > 0) encrypts = false;
     if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving"))
       throw new MachineFailure(
         ssh.address,
@@ -114,7 +116,7 @@ async function install(addition: Addition): Promise<Pick<Installed, "setup" | "e
   return { setup, encrypts };
 }
 
-function describeUserNode({ survey: { user, rights }, ssh: { address } }: Login): string {
+function describeUserNode({ facts: { user, rights }, ssh: { address } }: RemoteShell): string {
   const lacks = `The node runs as ${user}, so it has no overlay networks for Compose projects, and no ports below 1024.`;
   const steps = `run \`swarm-node machine rm ${address.url}\`, and add the machine again`;
   return rights === "none"
@@ -123,7 +125,7 @@ function describeUserNode({ survey: { user, rights }, ssh: { address } }: Login)
 }
 
 /** Handles the case that no swarm is available: the machine creates one, unless it is already a manager. */
-async function becomeFirst(machine: Installed): Promise<void> {
+async function bootstrapSwarm(machine: InstalledMachine): Promise<void> {
   const { swarm, client, login, options, setup, addresses } = machine;
   const {
     NodeID: id,
@@ -141,7 +143,7 @@ async function becomeFirst(machine: Installed): Promise<void> {
   await createSwarm(newcomer, machine.encrypts, machine.session);
 }
 
-async function enter(machine: Installed, manager: Client): Promise<void> {
+async function enter(machine: InstalledMachine, manager: Client): Promise<void> {
   const { session, options, client, login, addresses, installer, setup } = machine;
   const { ssh } = login;
   const mover = { installer, manager, session };
@@ -190,7 +192,11 @@ async function enter(machine: Installed, manager: Client): Promise<void> {
 }
 
 /** Joins the machine to the swarm. @param reopen - Updates the firewalls, because the swarm's only node may move. */
-async function join(machine: Installed, mover: Mover, reopen: () => Promise<void>): Promise<void> {
+async function join(
+  machine: InstalledMachine,
+  mover: Mover,
+  reopen: () => Promise<void>,
+): Promise<void> {
   const { session, options, client, login, addresses, setup } = machine;
   const [only, ...others] = await mover.manager.nodes.list();
   const reaches = async (host: string, port: string): Promise<boolean> =>
@@ -216,7 +222,7 @@ async function warnOfClearText(
   );
 }
 
-function report(node: NodeJson, { session: { say }, options, setup }: Installed): void {
+function report(node: NodeJson, { session: { say }, options, setup }: InstalledMachine): void {
   const { Role: role } = node.Spec;
   if (setup.besideDocker !== undefined) say("Docker Swarm runs there too, with other ports.");
   say(`${nameOf(node)} is a ${role} of the swarm, at ${node.Status.Addr}.`);

@@ -4,7 +4,7 @@
  */
 export { addMachine, type AddOptions } from "./add.ts";
 export type { Release } from "./install/installer.ts";
-export { runAsOwner } from "./install/login.ts";
+export { runAsOwner } from "./install/remote-shell.ts";
 export { listMachines, type MachineRow } from "./list.ts";
 export { removeMachine } from "./remove.ts";
 export type { Session } from "./session.ts";

@@ -14,13 +14,13 @@ export const CHECKED_PATHS_MAX = 5;
 export const CONNECT_TIMEOUT_MS = 5_000;
 
 /** The maximum number of machines queried concurrently. */
-export const MACHINES_AT_ONCE = 8;
+export const CONCURRENT_MACHINES_MAX = 8;
 
 /** The number of attempts at the sudo password. */
 export const PASSWORD_TRIES = 3;
 
 /** A Node.js download is aborted after this time without data. */
-export const DOWNLOAD_SILENCE_MS = 30_000;
+export const DOWNLOAD_IDLE_TIMEOUT_MS = 30_000;
 
 /** The maximum size of a Node.js archive, and of the binary in it. */
 export const NODE_BYTES_MAX: number = 512 * 2 ** 20;

@@ -8,11 +8,11 @@ import {
   withManagers,
 } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
-import { removeRules, shutOutOthers } from "./firewall/admit.ts";
+import { removeRules, removeStaleRules } from "./firewall/admit.ts";
 import { hasFirewall } from "./firewall/peers.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
-import { Login } from "./install/login.ts";
-import { surveyMachine } from "./install/survey.ts";
+import { RemoteShell } from "./install/remote-shell.ts";
+import { gatherFacts } from "./install/machine-facts.ts";
 import type { Session } from "./session.ts";
 import { wasRemoved } from "./setup-messages.ts";
 import { awaitMoves, drain, findLosses, findStandbys } from "./swarm/drain.ts";
@@ -24,7 +24,7 @@ import {
   isNamed,
   nameOf,
 } from "./swarm/inventory.ts";
-import { awaitPoints } from "./swarm/points.ts";
+import { awaitPoints } from "./swarm/recovery-points.ts";
 import { demote, isManager, isReady, warnOfManagerCount } from "./swarm/roles.ts";
 
 /** The options of `swarm-node machine rm`. */
@@ -55,16 +55,16 @@ export async function removeMachine(
   const force = options.force === true;
   const address = addressIn(name);
   const given = address && new Ssh(address, env, "now");
-  const own = given && (await swarmOf(given, session));
+  const own = given && (await fetchSwarmInfo(given, session));
   const nodes = await listNodes(session).catch((error: unknown) => {
     if (given === undefined || isMember(own)) throw error;
     // A machine that is in no swarm can be uninstalled without a manager.
     return [];
   });
   const { node, ssh, mustLeave } = await findTarget({ name, given, own }, nodes, force, session);
-  const survey = ssh && (await surveyMachine(ssh, signal));
-  const login = ssh && survey?.installed && (await Login.open(ssh, survey, session));
-  if (login && survey.installed === "root" && !login.isRoot)
+  const facts = ssh && (await gatherFacts(ssh, signal));
+  const login = ssh && facts?.installed && (await RemoteShell.open(ssh, facts, session));
+  if (login && facts.installed === "root" && !login.isRoot)
     throw new MachineFailure(
       ssh.address,
       "its node belongs to root, and this user may not use sudo. Nothing was changed. Name the machine as root@HOST.",
@@ -93,7 +93,7 @@ export async function removeMachine(
   // Also without a node, because an interrupted run may have removed it.
   if (nodes.some((other) => other !== node))
     await withManagers(contextOfSession(session), session, (client) =>
-      shutOutOthers(client, session),
+      removeStaleRules(client, session),
     );
   if (login) {
     await removeRules(login, session);
@@ -116,7 +116,7 @@ async function listNodes(session: Session): Promise<NodeJson[]> {
 }
 
 /** Fetches the swarm status of the machine's node, or `undefined` if no node responds. */
-async function swarmOf(ssh: Ssh, session: Session): Promise<SwarmInfoJson | undefined> {
+async function fetchSwarmInfo(ssh: Ssh, session: Session): Promise<SwarmInfoJson | undefined> {
   return (await infoOf(ssh, session).catch(() => undefined))?.Swarm;
 }
 
@@ -125,14 +125,14 @@ function isMember(own: SwarmInfoJson | undefined): boolean {
 }
 
 /** The user's argument. One with `@` is an address for ssh, and `own` is what the node there says. */
-interface Named {
+interface MachineArgument {
   readonly name: string;
   readonly given: Ssh | undefined;
   readonly own: SwarmInfoJson | undefined;
 }
 
 async function findTarget(
-  named: Named,
+  named: MachineArgument,
   nodes: readonly NodeJson[],
   force: boolean,
   session: Session,
@@ -165,7 +165,7 @@ async function findTarget(
   // An interrupted run may have let it leave already.
   const label = sshAddressOf(node);
   const machine = given ?? (label && new Ssh(label, session.env));
-  const itsSwarm = machine && (await swarmOf(machine, session));
+  const itsSwarm = machine && (await fetchSwarmInfo(machine, session));
   if (itsSwarm?.LocalNodeState === "inactive") return { node, ssh: machine, mustLeave: false };
   if (force) return { node, mustLeave: false };
   throw new MachineError(

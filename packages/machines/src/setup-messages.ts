@@ -34,11 +34,11 @@ export interface SetupResult {
   /** Whether the node was started in another way, and so was left as it is. */
   readonly isForeign: boolean;
   /** Present if the Engine is in a Docker Swarm. */
-  readonly besideDocker?: BesideDocker | undefined;
+  readonly besideDocker?: DockerSwarmCoexistence | undefined;
 }
 
 /** How a node avoids the ports and subnets of Docker Swarm. */
-export interface BesideDocker {
+export interface DockerSwarmCoexistence {
   /** The UDP port of Docker's networks. */
   readonly port: number;
   readonly listenAddr: string;

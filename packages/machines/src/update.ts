@@ -3,11 +3,11 @@ import { messageOf, waitFor } from "@waggle/client/internal";
 import { Ssh, withMachines, withManagers } from "@waggle/client/internal/machines";
 import { MachineError } from "./errors.ts";
 import { Installer, type InstallOptions } from "./install/installer.ts";
-import { Login } from "./install/login.ts";
-import { surveyMachine } from "./install/survey.ts";
+import { RemoteShell } from "./install/remote-shell.ts";
+import { gatherFacts } from "./install/machine-facts.ts";
 import { NODE_WAIT_MS } from "./limits.ts";
 import { type Session, withProgress } from "./session.ts";
-import { findWeakClusters } from "./swarm/clusters.ts";
+import { findDegradedClusters } from "./swarm/clusters.ts";
 import {
   addressIn,
   contextOfSession,
@@ -125,7 +125,7 @@ async function logIn(
   nodes: readonly NodeJson[],
   names: readonly string[],
   session: Session,
-): Promise<[NodeJson, Login][]> {
+): Promise<[NodeJson, RemoteShell][]> {
   const members = await findMembers(
     nodes,
     session,
@@ -140,9 +140,9 @@ async function logIn(
       `ssh does not reach the nodes of these machines. Nothing was changed.\n${problems.join("\n")}\n` +
         "Name the machines to update, with their addresses: swarm-node machine update USER@HOST…",
     );
-  const open = async (ssh: Ssh): Promise<Login> =>
-    Login.open(ssh, await surveyMachine(ssh, session.signal), session);
-  const logins: [NodeJson, Login][] = [];
+  const open = async (ssh: Ssh): Promise<RemoteShell> =>
+    RemoteShell.open(ssh, await gatherFacts(ssh, session.signal), session);
+  const logins: [NodeJson, RemoteShell][] = [];
   for (const { node, ssh } of members) if (ssh !== undefined) logins.push([node, await open(ssh)]);
   return logins;
 }
@@ -156,7 +156,7 @@ interface Updating {
 
 async function updateOne(
   node: NodeJson,
-  login: Login,
+  login: RemoteShell,
   { client, installer, session, options }: Updating,
 ): Promise<void> {
   const away = await untilNone(session, async () =>
@@ -167,7 +167,7 @@ async function updateOne(
       "needed",
       `its restart would cost the quorum, because these managers are away: ${away.map(nameOf).join(", ")}. It was not changed.`,
     );
-  if (options.force !== true) await awaitWholeClusters(client, node, session);
+  if (options.force !== true) await awaitHealthyClusters(client, node, session);
   // With autolock, a manager needs this key after its restart.
   const key = isManager(node) ? await client.swarm.unlockKey() : "";
   const { isForeign } = await installer.install(login, () => ({ members: [node.ID] }));
@@ -187,8 +187,12 @@ async function updateOne(
 }
 
 /** Waits until the clusters with a member on the node are complete. Tasks outlive the restart of their node, but not a release that fails to start. */
-async function awaitWholeClusters(client: Client, node: NodeJson, session: Session): Promise<void> {
-  const whenWhole = untilNone(session, () => findWeakClusters(client, node));
+async function awaitHealthyClusters(
+  client: Client,
+  node: NodeJson,
+  session: Session,
+): Promise<void> {
+  const whenWhole = untilNone(session, () => findDegradedClusters(client, node));
   const weak = await withProgress(session, () => "a cluster lacks a member", whenWhole);
   if (weak.length > 0)
     throw new MachineError(

@@ -1,7 +1,7 @@
 import type { Client } from "@waggle/client";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Session } from "../src/session.ts";
-import { joinSwarm, type Newcomer } from "../src/swarm/enter.ts";
+import { joinSwarm, type JoiningMachine } from "../src/swarm/init-join.ts";
 
 test.for([
   [21_000, 2],
@@ -19,7 +19,7 @@ test.for([
     swarm: { join, inspect: () => ({ JoinTokens: {}, DataPathPort: 4789 }) },
   } as unknown as Client;
   const session = { say: vi.fn() } as unknown as Session;
-  const joined = joinSwarm({ client, addresses: {} } as Newcomer, client, session);
+  const joined = joinSwarm({ client, addresses: {} } as JoiningMachine, client, session);
   await expect(joined).rejects.toThrow("the connection broke\nThe machine has not joined.");
   expect(join).toHaveBeenCalledTimes(tries);
 });

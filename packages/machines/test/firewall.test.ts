@@ -2,15 +2,15 @@ import type { NodeJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { readFirewalld } from "../src/firewall/firewalld.ts";
 import { isAddress, otherSources } from "../src/firewall/peers.ts";
-import { needsOf, portsOf, sourceOf } from "../src/firewall/rules.ts";
+import { requirementsOf, portsOf, sourceOf } from "../src/firewall/rules.ts";
 import { readUfw } from "../src/firewall/ufw.ts";
 
-const needs = needsOf(portsOf(undefined), ["10.0.0.2"], 4789);
+const needs = requirementsOf(portsOf(undefined), ["10.0.0.2"], 4789);
 
 test("rules follow the ports of a node, and only routes and users are open to all", () => {
   const WagglePorts = { Node: 2378, Routes: undefined, Users: [7376, 7443] };
   const ports = portsOf({ Description: { WagglePorts } } as unknown as NodeJson);
-  const entries = readUfw("").entriesFor(needsOf(ports, ["2001:db8::2"], 4790));
+  const entries = readUfw("").entriesFor(requirementsOf(ports, ["2001:db8::2"], 4790));
   expect(entries).toEqual([
     "7376,7443/tcp",
     "from 2001:db8::2 to any port 2378,4789 proto tcp",

@@ -1,6 +1,6 @@
 import { userInfo } from "node:os";
 import { expect, test } from "vitest";
-import { offerPrograms, planPrograms } from "../src/install/programs.ts";
+import { offerPrograms, planPrograms } from "../src/install/prerequisites.ts";
 import { createMachine } from "./machine.ts";
 
 const sudo = `#!/bin/sh

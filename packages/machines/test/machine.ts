@@ -8,8 +8,8 @@ import { readSshAddress } from "@waggle/client/internal";
 import { Ssh } from "@waggle/client/internal/machines";
 import { pack } from "tar-stream";
 import { onTestFinished } from "vitest";
-import { Login } from "../src/install/login.ts";
-import { type Survey, surveyMachine } from "../src/install/survey.ts";
+import { RemoteShell } from "../src/install/remote-shell.ts";
+import { type MachineFacts, gatherFacts } from "../src/install/machine-facts.ts";
 import type { Session } from "../src/session.ts";
 
 /** Its login shell prints without a line end, before and after the command. */
@@ -52,7 +52,7 @@ export async function createMachine(
     ...questions,
   };
   const ssh = new Ssh(readSshAddress("ann@box"), env);
-  const survey = () => surveyMachine(ssh, signal);
+  const survey = () => gatherFacts(ssh, signal);
   const blank = {
     user: "ann",
     home,
@@ -62,8 +62,8 @@ export async function createMachine(
     interfaces: [],
   };
   /** As a user without sudo, on a machine without programs. */
-  const logIn = (found: Partial<Survey> = {}) =>
-    Login.open(
+  const logIn = (found: Partial<MachineFacts> = {}) =>
+    RemoteShell.open(
       ssh,
       { ...blank, rights: "none", platform: "Linux x86_64", nodes: [], programs: [], ...found },
       session,

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { downloadNode, sha256Of } from "../src/install/node-download.ts";
-import { NodeSupply } from "../src/install/node-supply.ts";
+import { NodeJsProvisioner } from "../src/install/nodejs-provisioner.ts";
 import { createMachine, nodeArchive } from "./machine.ts";
 
 const archive = await nodeArchive("24.1.0");
@@ -54,6 +54,8 @@ test("the downloaded Node replaces an older one of Waggle, and goes before the m
     { version: "24.0.9", path: `${home}/.local/lib/waggle/bin/node` },
     { version: "26.0.0", path: "/usr/bin/node" },
   ];
-  const path = await new NodeSupply(session, undefined, release).provide(await logIn({ nodes }));
+  const path = await new NodeJsProvisioner(session, undefined, release).provide(
+    await logIn({ nodes }),
+  );
   expect(String(execFileSync(path))).toBe("v24.1.0\n");
 });

@@ -3,16 +3,17 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { NODE_RELEASE } from "../src/install/node-download.ts";
-import { NodeSupply } from "../src/install/node-supply.ts";
-import type { Survey } from "../src/install/survey.ts";
+import { NodeJsProvisioner } from "../src/install/nodejs-provisioner.ts";
+import type { MachineFacts } from "../src/install/machine-facts.ts";
 import { createMachine, nodeArchive } from "./machine.ts";
 
 async function setUp(archive?: Uint8Array | string) {
   const machine = await createMachine();
   const file = archive === undefined ? undefined : join(machine.home, "node.tar.gz");
   if (file !== undefined) await writeFile(file, archive ?? "");
-  const supply = new NodeSupply(machine.session, file);
-  const provide = async (found?: Partial<Survey>) => supply.provide(await machine.logIn(found));
+  const supply = new NodeJsProvisioner(machine.session, file);
+  const provide = async (found?: Partial<MachineFacts>) =>
+    supply.provide(await machine.logIn(found));
   return { ...machine, provide, own: join(machine.home, ".local/lib/waggle/bin/node") };
 }
 

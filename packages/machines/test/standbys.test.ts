@@ -1,7 +1,7 @@
 import type { Client, NodeJson, PinnedVolumeJson } from "@waggle/client";
 import { expect, test } from "vitest";
 import { findLosses, findStandbys } from "../src/swarm/drain.ts";
-import { awaitPoints } from "../src/swarm/points.ts";
+import { awaitPoints } from "../src/swarm/recovery-points.ts";
 
 /** The volume `rows` is on node a, and its standby copy on node b. */
 function swarmWith(State: string, Findings: object[] = []): Client {

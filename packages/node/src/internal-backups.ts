@@ -9,5 +9,5 @@ export { checkFile, createKey, writePrivate } from "./backups/files.ts";
 export type { RestoreSwarmOptions } from "./backups/options.ts";
 export { readVolumeOfBackup, type VolumeOfBackup } from "./backups/read-volume.ts";
 export { recordBackup } from "./backups/record.ts";
-export { type Restored, restoreSwarm } from "./backups/restore.ts";
+export { type SwarmRestoreResult, restoreSwarm } from "./backups/restore.ts";
 export { backUpAll, type BackUpAllOptions } from "./backups/save.ts";

@@ -14,7 +14,7 @@ export { codeOf, messageOf } from "./base/errors.ts";
 export type { Finding } from "./base/finding.ts";
 export { forwardAbort } from "./base/forward-abort.ts";
 export { systemDisk } from "./system/disk.ts";
-export { fitProcessToMemory } from "./system/own-memory.ts";
+export { fitProcessToMemory } from "./system/memory-tuning.ts";
 export { isFreeForTcp, LockedPorts } from "./system/port-claims.ts";
 export { isRoot } from "./system/shared-socket.ts";
 export { connectFailure } from "./system/socket-path.ts";

@@ -3,11 +3,11 @@ import { formatAddress } from "@waggle/transport";
 import { createConditions } from "./base/conditions.ts";
 import type { NodeContext } from "./base/context.ts";
 import { readIdentity } from "./base/identity/identity-file.ts";
-import { LOCKED } from "./base/identity/lock.ts";
+import { LOCKED } from "./base/identity/autolock.ts";
 import { createTicks } from "./base/ticks.ts";
 import { createEnginePorts } from "./engine/engine-ports.ts";
 import { createNodeState, type NodeState } from "./membership/node-state.ts";
-import { endAsCopy, resumeUnlessCopy } from "./membership/refused-copy.ts";
+import { stopAsDuplicate, resumeUnlessDuplicate } from "./membership/duplicate-node.ts";
 import { restartMember } from "./membership/restart-member.ts";
 import type { MetricsServer } from "./metrics/server.ts";
 import { assertCanListen } from "./peer/network/cannot-listen.ts";
@@ -17,7 +17,7 @@ import {
   resolveListenAddress,
 } from "./peer/network/typed-address.ts";
 import { stopLockedTasks } from "./worker/worker.ts";
-import { standInOf } from "./task-networks/overlay/stand-in.ts";
+import { fallbackDnsOptions } from "./task-networks/overlay/fallback-dns.ts";
 
 /** Options of {@link launchNode}. Addresses are unparsed user input. */
 export interface LaunchOptions extends Omit<
@@ -57,7 +57,7 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     ticks: createTicks(platform.clock, () => state.member?.identity.trust?.swarmSize ?? 0),
     tenancy: await platform.machine.openTenancy?.(options),
     inTurn: (change) => state.inTurn(change),
-    onCopyRefused: (address) => void endAsCopy(context, state, address),
+    onCopyRefused: (address) => void stopAsDuplicate(context, state, address),
     onNewAddress: (stopped) => void restartMember(context, state, stopped),
     enginePorts: () => createEnginePorts(context, state),
   };
@@ -77,9 +77,9 @@ export async function launchNode<Api extends { close(): Promise<void> }>(
     } else if ("locked" in identity) {
       state.locked = identity;
       logger.warn(LOCKED);
-      platform.hostNetwork.startNameStandIn(standInOf(context));
+      platform.hostNetwork.startNameStandIn(fallbackDnsOptions(context));
     } else {
-      await state.inTurn(() => resumeUnlessCopy(context, state, identity));
+      await state.inTurn(() => resumeUnlessDuplicate(context, state, identity));
     }
     // A join waits for this clean-up, but the API does not.
     if (state.member === undefined && state.locked === undefined)

@@ -1,7 +1,7 @@
 // For tools that examine a machine, a data directory or a backup without a running node.
 export { readIdentity } from "./base/identity/identity-file.ts";
 export { type Identity } from "./base/identity/identity.ts";
-export { formatUnlockKey, parseUnlockKey } from "./base/identity/lock.ts";
+export { formatUnlockKey, parseUnlockKey } from "./base/identity/autolock.ts";
 export { checkBackup, type BackupHeader } from "./membership/backup/backup-file.ts";
 export { assertCanListen } from "./peer/network/cannot-listen.ts";
 export {

@@ -3,14 +3,14 @@ import { buffer, text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { EMPTY, VOLUMES } from "../src/backups/layout.ts";
 import { readVolumeOfBackup } from "../src/backups/read-volume.ts";
-import { formatUnlockKey } from "../src/base/identity/lock.ts";
-import { type Part, sealBackup } from "../src/membership/backup/backup-file.ts";
+import { formatUnlockKey } from "../src/base/identity/autolock.ts";
+import { type BackupPart, sealBackup } from "../src/membership/backup/backup-file.ts";
 import { readFrames, writeFrames } from "../src/membership/backup/frames.ts";
 
 const KEY = Buffer.alloc(32, 1).toString("base64");
 const HEADER = { createdAtMs: 1_000, stateVersion: 1, usesUnlockKey: false };
-const sealed = (content: string): Part => Buffer.from(content);
-const plain = (content: string): Part => ({ plain: Buffer.from(content) });
+const sealed = (content: string): BackupPart => Buffer.from(content);
+const plain = (content: string): BackupPart => ({ plain: Buffer.from(content) });
 
 const STATE = [sealed("origin"), sealed("state")];
 const PARTS = [

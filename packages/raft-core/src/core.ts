@@ -4,7 +4,7 @@ import { startElection } from "./consensus/campaign.ts";
 import { reportSnapshot, reportUnreachable } from "./consensus/delivery-reports.ts";
 import { forwardProposal, forwardRead } from "./consensus/forward.ts";
 import { setInflightLimits } from "./consensus/inflight-limits.ts";
-import { changeRefusal, proposeLocal, type Refusal } from "./consensus/propose.ts";
+import { changeRefusal, proposeLocal, type ProposalRejection } from "./consensus/propose.ts";
 import { fillWindow } from "./consensus/replicate.ts";
 import { serveRead } from "./consensus/serve-read.ts";
 import type { CoreState } from "./consensus/state.ts";
@@ -233,7 +233,7 @@ class Core implements RaftCore {
   }
 }
 
-function throwRefusal(refusal: Refusal | undefined): void {
+function throwRefusal(refusal: ProposalRejection | undefined): void {
   if (refusal !== undefined) throw new RaftError(refusal.details, refusal.why);
 }
 

@@ -12,7 +12,7 @@ import {
   type Term,
 } from "./ids.ts";
 import { encodedBytesOf, entriesBytes } from "./log/entry-size.ts";
-import { EMPTY_PAGE, type Page } from "./log/raft-log.ts";
+import { EMPTY_PAGE, type EntryPage } from "./log/raft-log.ts";
 import type { Message } from "./messages.ts";
 import type { Ready, SoftState } from "./ready.ts";
 import type { LocalMessage, StorageAppendResponse, StorageRequest } from "./storage-messages.ts";
@@ -23,7 +23,7 @@ interface InFlight {
   /** The last entry to write. */
   readonly written: Entry | undefined;
   readonly snapshot: Snapshot | undefined;
-  readonly committed: Page;
+  readonly committed: EntryPage;
 }
 
 /** Returns effects one batch at a time, and handles the reports that they are done. */
@@ -95,7 +95,7 @@ export class ReadyGate {
     return this.#state.supersededConfiguration === undefined && this.#state.log.hasNextCommitted;
   }
 
-  #accept(ready: Ready, committed: Page, toSelf: readonly Message[]): void {
+  #accept(ready: Ready, committed: EntryPage, toSelf: readonly Message[]): void {
     const state = this.#state;
     const { log, outbox } = state;
     const lastCommitted = committed.entries.at(-1);
@@ -184,7 +184,7 @@ export class ReadyGate {
       this.#state.supersededConfiguration = undefined;
   }
 
-  #applied({ entries, bytes }: Page): void {
+  #applied({ entries, bytes }: EntryPage): void {
     const state = this.#state;
     const last = entries.at(-1);
     if (last === undefined) return;

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openFileStore } from "../src/file/index.ts";
-import { holds } from "../src/testing/case.ts";
+import { assertEntries } from "../src/testing/case.ts";
 
 /** Runs with a fresh directory, which is gone afterwards. */
 export async function withDirectory<T>(run: (directory: string) => Promise<T>): Promise<T> {
@@ -18,6 +18,6 @@ export async function withDirectory<T>(run: (directory: string) => Promise<T>): 
 /** Asserts that the store in a directory, opened again, holds exactly these entries. */
 export async function reopenedHolds(directory: string, expected: readonly Entry[]): Promise<void> {
   const store = await openFileStore({ directory });
-  holds(store.initial(), expected);
+  assertEntries(store.initial(), expected);
   await store.close();
 }

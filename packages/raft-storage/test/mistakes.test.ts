@@ -10,7 +10,7 @@ import {
 import { resolveOptions } from "../src/file/options.ts";
 import { type RaftStore, RaftStoreError } from "../src/index.ts";
 import { createMemoryStore } from "../src/memory/index.ts";
-import { chunksOf, entriesOf, metadataAt, refuses } from "../src/testing/case.ts";
+import { chunksOf, entriesOf, metadataAt, assertRejects } from "../src/testing/case.ts";
 import { createFaultVfs } from "../src/testing/index.ts";
 import { randomOf } from "../src/testing/seeded.ts";
 import { methodsOf } from "./vfs.ts";
@@ -83,7 +83,10 @@ describe.each<[string, () => Promise<RaftStore> | RaftStore]>([
     "refuses %o as a source, and continues",
     async (source) => {
       const store = await open();
-      await refuses("snapshot-source", store.saveSnapshot(metadataAt(9), source as never, own));
+      await assertRejects(
+        "snapshot-source",
+        store.saveSnapshot(metadataAt(9), source as never, own),
+      );
       await store.append({ entries: next, sync: true });
       await store.close();
     },

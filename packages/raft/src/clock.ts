@@ -16,7 +16,7 @@ export interface Clock {
 }
 
 /** Resolves to true when `work` resolves, or to false after `timeoutMs`. */
-export async function atMost(
+export async function waitWithTimeout(
   clock: Clock,
   timeoutMs: number,
   work: Promise<unknown>,

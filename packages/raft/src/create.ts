@@ -3,7 +3,7 @@ import type { RaftNode } from "./node.ts";
 import type { RaftStore } from "@waggle/raft-storage";
 import { type RaftNodeOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
 import { checkMethods, checkType } from "./arguments.ts";
-import { initialOf } from "./guards/store.ts";
+import { loadInitialState } from "./guards/store.ts";
 import { Watchdog } from "./guards/watchdog.ts";
 import {
   createIdentity,
@@ -76,7 +76,7 @@ async function prepare(
   store: RaftStore,
   { id, bootstrap, logger }: ResolvedOptions,
 ): Promise<{ readonly initial: InitialState; readonly identity: StoredIdentity }> {
-  const stored = initialOf(store, "storage");
+  const stored = loadInitialState(store, "storage");
   let identity = await loadIdentity(store, stored, id);
   checkLogComplete(stored, id);
   if (!hasMetadata(store)) {

@@ -19,7 +19,7 @@ export const PENDING_BYTES_MAX_DEFAULT = 33_554_432;
  * Maximum value of `pendingBytesMax` and `inboundBytesMax`, 32 MiB: data that arrives in one event-loop iteration is written as one
  * batch, and a batch that is too large for the store stops the node.
  */
-export const TURN_BYTES_MAX_LIMIT = 33_554_432;
+export const WRITE_BATCH_BYTES_MAX_LIMIT = 33_554_432;
 
 /** Reads that wait for their read index. Above it, `read` is refused with `overloaded`. */
 export const PENDING_READS_MAX = 65_536;
@@ -137,7 +137,7 @@ export const CATCH_UP_ROUNDS_MAX = 10;
  * How long a removed member continues to vote for members that do not know of the removal, in election timeouts: 4,
  * enough for two attempts to elect a leader.
  */
-export const FAREWELL_ELECTIONS = 4;
+export const REMOVAL_GRACE_ELECTION_TIMEOUTS = 4;
 
 /** Removed members that the others remember: the latest 1 024. Their IDs are rejected, and they are notified of their removal even if they never learned that they had been added. */
 export const FORMER_MEMBERS_MAX = 1_024;
@@ -170,7 +170,7 @@ export const TRAILING_BYTES_DEFAULT = 16_777_216;
 export const RECOVERY_GAP_DEFAULT = 1_000_000_000;
 
 /** Milliseconds for which a recovery applies entries before yielding to the event loop. */
-export const RECOVERY_TURN_MS = 10;
+export const RECOVERY_SLICE_MS = 10;
 
 /** Default timeout of `waitForLeader` and `submit`, in milliseconds: enough for ten elections. */
 export const LEADER_TIMEOUT_MS_DEFAULT = 10_000;
@@ -212,16 +212,16 @@ export const APPLY_BATCH_ENTRIES_MAX = 512;
 export const APPLY_BATCH_BYTES = 262_144;
 
 /** Milliseconds for which a node applies entries before yielding to the event loop. */
-export const APPLY_TURN_MS = 10;
+export const APPLY_SLICE_MS = 10;
 
 /** Milliseconds between refreshes of the status report that a member sends to its peers. It carries each member's high-water mark: the highest position that the member is known to have persisted. */
 export const REPORT_INTERVAL_MS = 200;
 
 /** Milliseconds between two writes of the members' log high-water marks, 5 s. A member's first mark is written immediately. */
-export const MARKS_SAVE_MS = 5_000;
+export const HIGH_WATER_MARK_SAVE_MS = 5_000;
 
 /** Election timeouts without a leader after which a member whose peers belong to another group stops with `wrong-store`. */
-export const FOREIGN_ELECTIONS = 4;
+export const WRONG_STORE_ELECTION_TIMEOUTS = 4;
 
 /** Milliseconds until a peer is dialled again, after a node with the wrong store has answered in its place. */
 export const REFUSED_REDIAL_MS = 500;

@@ -9,7 +9,7 @@ import { checkIds, checkMethods, checkType } from "./arguments.ts";
 import { invalidArgument } from "./errors.ts";
 import { guardDial } from "./guards/dial.ts";
 import { GuardedMachine } from "./guards/machine.ts";
-import { guardLogger, guardNumber, guardTrace, type Tuning } from "./guards/observers.ts";
+import { guardLogger, guardNumber, guardTrace, type TuningCallback } from "./guards/observers.ts";
 import {
   APPLY_QUEUE_BYTES_MAX_DEFAULT,
   APPLY_QUEUE_ENTRIES_MAX_DEFAULT,
@@ -21,7 +21,7 @@ import {
   SNAPSHOT_BYTES_MAX_DEFAULT,
   SNAPSHOT_INTERVAL_BYTES_DEFAULT,
   TRAILING_BYTES_DEFAULT,
-  TURN_BYTES_MAX_LIMIT,
+  WRITE_BATCH_BYTES_MAX_LIMIT,
 } from "./limits.ts";
 import { Recorder } from "./telemetry/recorder.ts";
 
@@ -179,8 +179,8 @@ export interface ResolvedOptions extends ElectionSettings {
 
 const limitsMax: Partial<RaftNodeLimits> = {
   pendingProposalsMax: PENDING_PROPOSALS_MAX_LIMIT,
-  pendingBytesMax: TURN_BYTES_MAX_LIMIT,
-  inboundBytesMax: TURN_BYTES_MAX_LIMIT,
+  pendingBytesMax: WRITE_BATCH_BYTES_MAX_LIMIT,
+  inboundBytesMax: WRITE_BATCH_BYTES_MAX_LIMIT,
 };
 
 /** Validates all options. @throws RaftNodeError `invalid-argument`. */
@@ -217,12 +217,12 @@ export function resolveOptions(options: RaftNodeOptions): ResolvedOptions {
     readMode: core.readMode ?? "quorum",
     priority: core.priority ?? 0,
     trace: core.trace && guardTrace(core.trace, logger),
-    snapshotIntervalEntries: asked(snapshots.intervalEntries, 1, {
+    snapshotIntervalEntries: resolveDynamicNumber(snapshots.intervalEntries, 1, {
       name: "snapshots.intervalEntries",
       fallback: 10_000,
       logger,
     }),
-    trailingEntries: asked(snapshots.trailingEntries, 0, {
+    trailingEntries: resolveDynamicNumber(snapshots.trailingEntries, 0, {
       name: "snapshots.trailingEntries",
       fallback: 500,
       logger,
@@ -295,10 +295,10 @@ function checkValues(resolved: Omit<ResolvedOptions, "recorder">): void {
 }
 
 /** Validates a number. The result of a function is clamped to the range at each call. */
-function asked(
+function resolveDynamicNumber(
   option: number | (() => number) | undefined,
   minimum: number,
-  tuning: Tuning,
+  tuning: TuningCallback,
 ): () => number {
   const given = option ?? tuning.fallback;
   if (typeof given === "function") {

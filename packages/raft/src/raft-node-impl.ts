@@ -19,9 +19,9 @@ import type { Replica } from "./replica/replica.ts";
 import type { LogPosition } from "./recovery.ts";
 import { checkCallOptions, checkId, checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { encodeBackup } from "./backup/format.ts";
-import { atMost } from "./clock.ts";
+import { waitWithTimeout } from "./clock.ts";
 import {
-  FAREWELL_ELECTIONS,
+  REMOVAL_GRACE_ELECTION_TIMEOUTS,
   LEADER_TIMEOUT_MS_DEFAULT,
   PROPOSAL_BYTES_MAX,
   READ_TIMEOUT_MS_DEFAULT,
@@ -37,7 +37,7 @@ import { createMemberService } from "./replica/member-calls.ts";
 import { MemberForwarder } from "./replica/member-forwarder.ts";
 import { outcomeOf } from "./replica/outcome.ts";
 import { propose } from "./replica/propose.ts";
-import { wasRemoved, wasStopped } from "./replica/refusals.ts";
+import { removedError, stoppedError } from "./replica/call-errors.ts";
 import { checkCall } from "./replica/call.ts";
 import { openFreshSnapshot } from "./replica/snapshot-now.ts";
 import { hasSuccessor, transferLeadership } from "./replica/transfer.ts";
@@ -275,7 +275,7 @@ export class RaftNodeImpl implements RaftNode {
 
   async #stop(): Promise<void> {
     // Before the transfer, so that the work is told to end before the next leader starts its own.
-    this.#leaderWatch.end(wasStopped());
+    this.#leaderWatch.end(stoppedError());
     const { leader } = this.#replica.leadership;
     if (leader === this.id && hasSuccessor(this.#replica)) {
       // The node stops whatever the result is.
@@ -293,7 +293,7 @@ export class RaftNodeImpl implements RaftNode {
    * are applied.
    */
   async #leave(): Promise<void> {
-    this.#leaderWatch.end(wasRemoved());
+    this.#leaderWatch.end(removedError());
     const { commits, applier, core, inbound, options } = this.#replica;
     const { clock, electionTicks, tickMs } = options;
     const isOver = this.#until(
@@ -301,8 +301,8 @@ export class RaftNodeImpl implements RaftNode {
     );
     const isApplied = this.#until(() => applier.applied >= core.status().applied);
     await Promise.all([
-      atMost(clock, FAREWELL_ELECTIONS * electionTicks * tickMs, isOver),
-      atMost(clock, STOP_APPLY_MS, isApplied),
+      waitWithTimeout(clock, REMOVAL_GRACE_ELECTION_TIMEOUTS * electionTicks * tickMs, isOver),
+      waitWithTimeout(clock, STOP_APPLY_MS, isApplied),
     ]);
     await this.#close("removed");
   }
@@ -316,21 +316,21 @@ export class RaftNodeImpl implements RaftNode {
   async #close(state: "removed" | "stopped" | "failed"): Promise<void> {
     const replica = this.#replica;
     replica.halt(state);
-    this.#leaderWatch.end(wasStopped(replica.failure));
+    this.#leaderWatch.end(stoppedError(replica.failure));
     const { clock, logger } = replica.options;
     const closing = this.#closeTransport();
     // A hanging state machine or peer must not prevent the stop.
-    await atMost(clock, STOP_APPLY_MS, replica.settle());
+    await waitWithTimeout(clock, STOP_APPLY_MS, replica.settle());
     replica.proposals.stop();
     replica.submissions.stop();
-    await atMost(clock, STOP_CLOSE_MS, replica.links.close());
+    await waitWithTimeout(clock, STOP_CLOSE_MS, replica.links.close());
     replica.links.destroy();
-    await atMost(clock, STOP_CLOSE_MS, closing);
+    await waitWithTimeout(clock, STOP_CLOSE_MS, closing);
     // Everything that was acknowledged is already durable, so the caller need not know of an error.
     const storeClosing = (async () => this.#store.close())().catch((error: unknown) => {
       logger.warn("closing the store failed", { error });
     });
-    if (await atMost(clock, STOP_STORE_MS, storeClosing)) return;
+    if (await waitWithTimeout(clock, STOP_STORE_MS, storeClosing)) return;
     logger.warn("the disk does not respond; the store stays locked until it does");
   }
 
@@ -343,9 +343,9 @@ export class RaftNodeImpl implements RaftNode {
   }
 
   #checkRunning(): void {
-    if (this.#replica.commits.removalDetector.isRemoved) throw wasRemoved();
+    if (this.#replica.commits.removalDetector.isRemoved) throw removedError();
     if (this.#stopping === undefined && this.#replica.state === "running") return;
-    throw wasStopped(this.#replica.failure);
+    throw stoppedError(this.#replica.failure);
   }
 }
 

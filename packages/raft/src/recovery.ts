@@ -15,9 +15,9 @@ import { readBackup } from "./backup/read-backup.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import { invalidArgument, isRaftNodeError, RaftNodeError } from "./errors.ts";
 import { GuardedMachine } from "./guards/machine.ts";
-import { initialOf, saveWhole } from "./guards/store.ts";
+import { loadInitialState, saveAndVerifySnapshot } from "./guards/store.ts";
 import { createIdentity } from "./identity/stored-identity.ts";
-import { RECOVERY_GAP_DEFAULT, RECOVERY_TURN_MS } from "./limits.ts";
+import { RECOVERY_GAP_DEFAULT, RECOVERY_SLICE_MS } from "./limits.ts";
 import { checkInteger } from "./options.ts";
 import { EMPTY_STATE_INDEX, restoreNewest } from "./replica/applier.ts";
 import { membersOf } from "./replica/members.ts";
@@ -148,14 +148,14 @@ export async function restoreGroup<R>(
   const store = await options.to();
   checkMethods("the result of to()", store, ["initial", "append", "close"]);
   await closing(store, async () => {
-    const { hardState, snapshot, entries } = initialOf(store, "to()");
+    const { hardState, snapshot, entries } = loadInitialState(store, "to()");
     if ((hardState ?? snapshot ?? entries[0]) !== undefined) {
       throw invalid("the store for the new group already has a log; pass an empty one");
     }
     const others = { learners: [], votersOutgoing: [], learnersNext: [], autoLeave: false };
     const metadata = { ...start, confState: { voters: [id], ...others } };
     await createIdentity(store, [id]);
-    await saveWhole(store, stateMachine.snapshot(), { metadata, truncateLog: true });
+    await saveAndVerifySnapshot(store, stateMachine.snapshot(), { metadata, truncateLog: true });
     const first = { term: start.term, vote: NO_NODE, commit: start.index };
     await store.append({ hardState: first, entries: [], sync: true });
   });
@@ -242,7 +242,7 @@ async function replay<R>(
 ): Promise<void> {
   const stateMachine = new GuardedMachine(given);
   const restored = snapshot && (await restore({ store, stateMachine }, snapshot));
-  let turnEndMs = clock.now() + RECOVERY_TURN_MS;
+  let turnEndMs = clock.now() + RECOVERY_SLICE_MS;
   for (const { index, kind, data } of entries) {
     if (index <= (restored?.index ?? 0) || kind !== "normal" || data.byteLength === 0) continue;
     await applyOne(stateMachine, { index, data });
@@ -251,7 +251,7 @@ async function replay<R>(
       if (clock.soon === undefined) clock.setTimer(0, resolve);
       else clock.soon(resolve);
     });
-    turnEndMs = clock.now() + RECOVERY_TURN_MS;
+    turnEndMs = clock.now() + RECOVERY_SLICE_MS;
   }
 }
 

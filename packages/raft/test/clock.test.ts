@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { atMost } from "../src/clock.ts";
+import { waitWithTimeout } from "../src/clock.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
 it("atMost leaves no timer when the work ends or fails in time", async () => {
   const clock = new VirtualClock();
-  expect(await atMost(clock, 1_000, Promise.resolve("done"))).toBe(true);
+  expect(await waitWithTimeout(clock, 1_000, Promise.resolve("done"))).toBe(true);
   expect(clock.pending).toBe(0);
-  const failed = atMost(clock, 1_000, Promise.reject(new Error("broken")));
+  const failed = waitWithTimeout(clock, 1_000, Promise.reject(new Error("broken")));
   await expect(failed).rejects.toThrow("broken");
   expect(clock.pending).toBe(0);
 });
@@ -14,7 +14,7 @@ it("atMost leaves no timer when the work ends or fails in time", async () => {
 it("atMost waits for hanging work exactly until the timeout", async () => {
   const clock = new VirtualClock();
   let isOver = false;
-  const waiting = atMost(clock, 1_000, new Promise(() => undefined));
+  const waiting = waitWithTimeout(clock, 1_000, new Promise(() => undefined));
   void waiting.then(() => (isOver = true));
   clock.advance(999);
   await new Promise((resolve) => setImmediate(resolve));

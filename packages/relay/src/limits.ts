@@ -91,7 +91,7 @@ export const BUSY_SHARE = 0.7;
 export const BUSY_ROUNDS = 3;
 
 /** Time for a new process of the relay to start, and for a running one to respond. Then the call fails. */
-export const ANSWER_TIMEOUT_MS = 30_000;
+export const PROCESS_RESPONSE_TIMEOUT_MS = 30_000;
 
 /** Interval at which each process of the relay is checked. One that misses this many checks in a row is killed. */
 export const LIVENESS_CHECK_MS = 1_000;
@@ -144,7 +144,7 @@ export const HEAD_BYTES_MAX: number = 32 * 1024;
 export const HEAD_FIELDS_MAX = 200;
 
 /** Interim responses to one request, such as status 103, that reach the client. Further ones are dropped. */
-export const INTERIM_ANSWERS_MAX = 100;
+export const INTERIM_RESPONSES_MAX = 100;
 
 /** Time for the TLS handshake of a client, and then for the head of a request. Then the connection is closed. */
 export const HEAD_TIMEOUT_MS = 10_000;
@@ -209,14 +209,14 @@ export const CANCELS_MAX = 500;
 export const CANCELS_PER_SECOND = 50;
 
 /** Idle keep-alive connections per target in one process, and their idle timeout. */
-export const KEPT_CONNECTIONS_MAX = 256;
+export const KEEP_ALIVE_CONNECTIONS_MAX = 256;
 export const KEPT_CONNECTION_MS = 30_000;
 
 /** A request that cannot be retried reuses a keep-alive connection only if it was active within this time. Servers close older ones. */
 export const RECENT_CONNECTION_MS = 1_000;
 
 /** Times that an idempotent request without a body is sent again, if its connection closes before any response. */
-export const REPEATS_MAX = 2;
+export const RETRIES_MAX = 2;
 
 /** Such a request also goes to another target if its own has left the pool, and has not begun to respond this much later. Its host may be dead. */
 export const LEFT_TARGET_TIMEOUT_MS = 5_000;
@@ -258,4 +258,4 @@ export const FAILING_WINDOW_MS_MAX = 300_000;
 export const RECOVERY_MS = 10_000;
 
 /** Responses without a server error that a route also needs in order to recover. */
-export const RECOVERY_ANSWERS = 5;
+export const RECOVERY_RESPONSES = 5;

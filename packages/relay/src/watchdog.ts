@@ -1,7 +1,7 @@
 import { FROZEN_AFTER_CHECKS, LIVENESS_CHECK_MS } from "./limits.ts";
 
 /** Another process of the relay. */
-export interface Watched {
+export interface WatchedProcess {
   /** Resolves when its event loop has responded. */
   readonly ping: () => Promise<unknown>;
   /** Called at most once. */
@@ -14,7 +14,7 @@ export interface Watched {
  * It counts checks instead of time, and only those that are on time. A late check means that this process could not run
  * either, because the host was paused or is overloaded.
  */
-export function watchProcess({ ping, onFrozen }: Watched): () => void {
+export function watchProcess({ ping, onFrozen }: WatchedProcess): () => void {
   let isWaiting = false;
   let missed = 0;
   let lastMs = performance.now();

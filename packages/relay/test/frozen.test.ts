@@ -81,7 +81,7 @@ test("a frozen worker is killed, and no longer holds up a request", async () => 
   const worker = await workers.start();
   workers.add(worker);
   freeze(worker.child.pid!);
-  const asked = workers.tell({ type: "stats" });
+  const asked = workers.broadcast({ type: "stats" });
   vi.advanceTimersByTime(UNTIL_FROZEN_MS);
   expect(await asked).toEqual([{}]);
   expect([workers.size, worker.child.signalCode]).toEqual([0, "SIGKILL"]);

@@ -2,7 +2,7 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import { once } from "node:events";
 import { describe, expect, test } from "vitest";
 import { Balancer } from "../src/forward/balancer.ts";
-import { Flows, serveUdp } from "../src/forward/udp-listener.ts";
+import { UdpFlowTable, serveUdp } from "../src/forward/udp-listener.ts";
 import type { Target } from "../src/index.ts";
 import { Backlogs } from "../src/forward/backlogs.ts";
 import { Model } from "../src/model.ts";
@@ -66,7 +66,7 @@ describe.each([1, 2] as const)("UDP through %i relays", (hops) => {
 test("with too many flows, a new client replaces the one that has been silent longest", async () => {
   const balancer = new Balancer(new Model(), new Backlogs(() => Infinity));
   balancer.apply({ targets: { put: [await answering("echo", (data) => data)] } });
-  const [socket, flows] = [await udpSocket(), new Flows(2)];
+  const [socket, flows] = [await udpSocket(), new UdpFlowTable(2)];
   serveUdp(socket, { listener: () => UDP, balancer, flows });
   const [busy, silent, late] = [await udpSocket(), await udpSocket(), await udpSocket()];
   for (const client of [busy, silent, busy, late, busy]) await ask(client, socket.address().port);

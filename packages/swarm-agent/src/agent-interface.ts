@@ -1,6 +1,6 @@
 import type {
   CommandStreams,
-  DataAccess,
+  NodeDataAccess,
   LogSearch,
   ManagerPeer,
   NodeLogs,
@@ -75,7 +75,7 @@ export interface Agent {
   /** Reads and writes the node's volumes. Aborting `signal` ends all calls. @throws TaskAccessError `unavailable`. */
   volumeAccess(options: StepOptions): Promise<VolumeAccess>;
   /** Measures the node's volumes and paths, and deletes volumes. Rejects with TaskAccessError `unavailable` without a Docker Engine. */
-  dataAccess?(options: StepOptions): Promise<DataAccess>;
+  dataAccess?(options: StepOptions): Promise<NodeDataAccess>;
   /** Sends the node's description now if it changed. The agent also does this every 20 seconds. */
   refreshDescription(): void;
   /**

@@ -1,6 +1,6 @@
 import {
   type CommandStreams,
-  type DataAccess,
+  type NodeDataAccess,
   hasEnded,
   type ManagerPeer,
   type NodeCondition,
@@ -14,7 +14,7 @@ import {
 } from "@waggle/swarm-state";
 import { orTimeout, RESTART_RECORDED, sleep } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
-import { Contact } from "./alone/contact.ts";
+import { IsolationDetector } from "./alone/isolation-detector.ts";
 import { repeat } from "./base/waits.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";
@@ -36,8 +36,8 @@ import {
   TASKS_MAX,
 } from "./limits.ts";
 import { AgentLogs } from "./logs/agent-logs.ts";
-import { LogKeeper } from "./logs/keeper.ts";
-import { KeptLogStore } from "./logs/store.ts";
+import { LogRetainer } from "./logs/log-retainer.ts";
+import { RetainedLogStore } from "./logs/store.ts";
 import { type AgentOptions, validateAgentOptions } from "./options.ts";
 import { createManagerList, type ManagerList } from "./session/manager-list.ts";
 import { SessionLoop } from "./session/session-loop.ts";
@@ -58,7 +58,7 @@ export function createAgent(options: AgentOptions): Agent {
 
 class NodeAgent implements Agent {
   readonly logs: AgentLogs;
-  readonly #logKeeper: LogKeeper | undefined;
+  readonly #logKeeper: LogRetainer | undefined;
   readonly #options: AgentOptions;
   readonly #clock: AgentClock;
   readonly #logger: AgentLogger;
@@ -66,7 +66,7 @@ class NodeAgent implements Agent {
   readonly #managers: ManagerList;
   readonly #reporter: StatusReporter;
   readonly #session: SessionLoop;
-  readonly #contact: Contact;
+  readonly #contact: IsolationDetector;
   readonly #dependencies: Dependencies;
   readonly #stopped = new AbortController();
   readonly #lastDescriptions = new Map<string, ExecutorDescription>();
@@ -87,9 +87,9 @@ class NodeAgent implements Agent {
     this.#clock = clock;
     this.#logger = options.logger ?? silentLogger;
     const { keptLogsDirectory: folder } = options;
-    const store = folder === undefined ? undefined : new KeptLogStore(folder, clock);
+    const store = folder === undefined ? undefined : new RetainedLogStore(folder, clock);
     this.logs = new AgentLogs({ store, clock, held: () => this.#worker?.held() ?? [] });
-    this.#logKeeper = store && new LogKeeper(store, clock, this.#logger);
+    this.#logKeeper = store && new LogRetainer(store, clock, this.#logger);
     this.#managers = createManagerList(options.initialManagers);
     this.#reporter = new StatusReporter(clock);
     this.#dependencies = new Dependencies({
@@ -99,7 +99,7 @@ class NodeAgent implements Agent {
       isInUse: (networkId) => this.#worker?.usesNetwork(networkId) === true,
       onUpdate: (update) => this.#networksChanged(update),
     });
-    this.#contact = new Contact({
+    this.#contact = new IsolationDetector({
       directory: options.directory,
       files: options.recordFiles ?? nodeRecordFiles,
       bootId: options.bootId ?? readBootId,
@@ -323,7 +323,7 @@ class NodeAgent implements Agent {
     return this.#ofEngine((executor) => executor.volumes?.(options));
   }
 
-  dataAccess(options: StepOptions): Promise<DataAccess> {
+  dataAccess(options: StepOptions): Promise<NodeDataAccess> {
     return this.#ofEngine((executor) => executor.data?.(options));
   }
 

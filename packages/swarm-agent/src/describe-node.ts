@@ -16,22 +16,28 @@ export function describeNode(
   executors: readonly Executor[],
   last: LastDescriptions = new Map(),
 ): NodeDescription {
-  const able = executors.flatMap((executor) => {
+  const available = executors.flatMap((executor) => {
     const description: ExecutorDescription | undefined =
       executor.describe === undefined ? {} : executor.describe();
     return description === undefined ? [] : [{ name: executor.name, ...description }];
   });
-  for (const each of able) last.set(each.name, each);
+  for (const each of available) last.set(each.name, each);
   const platforms = [...last.values()]
     .flatMap((each) => each.features ?? [])
     .filter((feature) => feature.startsWith(ENGINE_PLATFORM_FEATURE));
-  const plugins = [...(node.engine.plugins ?? []), ...able.flatMap((each) => each.plugins ?? [])];
-  const processLimits = able.flatMap((each) => each.processLimits ?? []);
+  const plugins = [
+    ...(node.engine.plugins ?? []),
+    ...available.flatMap((each) => each.plugins ?? []),
+  ];
+  const processLimits = available.flatMap((each) => each.processLimits ?? []);
   const features = [
-    ...new Set([...[node.engine, ...able].flatMap((each) => each.features ?? []), ...platforms]),
+    ...new Set([
+      ...[node.engine, ...available].flatMap((each) => each.features ?? []),
+      ...platforms,
+    ]),
   ];
   const volumes = [...last.values()].find((each) => each.volumes !== undefined)?.volumes;
-  const generic = genericOf(node, able);
+  const generic = genericOf(node, available);
   const conditions = limitConditions([
     ...(node.conditions ?? []),
     ...executors.flatMap((executor) => executor.conditions?.() ?? []),
@@ -42,12 +48,13 @@ export function describeNode(
     ...(generic.length === 0 ? {} : { resources: { ...node.resources, generic } }),
     engine: {
       ...node.engine,
-      version: able.find(({ version }) => version !== undefined)?.version ?? node.engine.version,
+      version:
+        available.find(({ version }) => version !== undefined)?.version ?? node.engine.version,
       labels: [...last.values()].reduce<Labels>(
         (all, own) => ({ ...all, ...own.labels }),
         node.engine.labels,
       ),
-      executors: able.map(({ name }) => name),
+      executors: available.map(({ name }) => name),
       ...(plugins.length === 0 ? {} : { plugins }),
       ...(processLimits.length === 0 ? {} : { processLimits }),
       ...(features.length === 0 ? {} : { features }),

@@ -2,7 +2,7 @@ import type { FileHandle } from "node:fs/promises";
 import type {
   CommandStreams,
   ContainerStatus,
-  DataAccess,
+  NodeDataAccess,
   EnginePlugin,
   FileContent,
   GenericResource,
@@ -229,7 +229,7 @@ export interface Executor {
   /** For moves, exports and imports of volumes. Aborting `signal` ends all calls. Optional. */
   volumes?(options: StepOptions): Promise<VolumeAccess | undefined>;
   /** For the sizes and the removal of volumes. Optional. */
-  data?(options: StepOptions): Promise<DataAccess | undefined>;
+  data?(options: StepOptions): Promise<NodeDataAccess | undefined>;
   /** Called when the agent stops. Must not stop tasks. */
   close?(): Promise<void>;
 }

@@ -80,7 +80,7 @@ export const SMALL_SWARM_HEARTBEAT_GAP_MS = 2_600;
 export const SMALL_SWARM_NODES_MAX = 32;
 
 /** Time without a manager that has a quorum after which the agent is isolated, and restarts its tasks itself. */
-export const ALONE_AFTER_MS = 10_000;
+export const ISOLATED_AFTER_MS = 10_000;
 
 /** Shortest delay before an agent that is isolated restarts a task, whatever its policy says. */
 export const RESTART_DELAY_MS_MIN = 1_000;
@@ -193,7 +193,7 @@ export const STORE_ON_DISK_DELAY_MS = 1_000;
 export const STORE_RETRY_MS = 30_000;
 
 /** Networks and secrets of a complete set that are indexed in one event-loop iteration. */
-export const STORE_ITEMS_PER_TURN = 5_000;
+export const STORE_ITEMS_PER_SLICE = 5_000;
 
 /** How long a stop waits until networks and secrets are on the disk. */
 export const STORE_CLOSE_MS_MAX = 2_000;
@@ -217,7 +217,7 @@ export const RECORDS_AT_ONCE_MAX = 32;
 export const LOG_LINE_BYTES_MAX: number = 1024 * 1024;
 
 /** Time for which logs are read before yielding to the event loop. */
-export const TURN_MS = 5;
+export const TIME_SLICE_MS = 5;
 
 /** Longest grace period: one day. JavaScript timers end at 24 days. */
 export const GRACE_PERIOD_MS_MAX: number = 24 * 60 * 60 * 1000;
@@ -289,10 +289,10 @@ export const ONE_OFF_KEPT_BYTES: number = 8 * 1024 * 1024;
 export const ONE_OFF_KEPT_PARTS = 10_000;
 
 /** Bytes streamed between forced garbage collections. Each byte passes through several buffers, and a small heap has only 8 MB to spare. */
-export const COLLECT_BYTES: number = 1024 * 1024;
+export const GC_INTERVAL_BYTES: number = 1024 * 1024;
 
 /** Bytes between forced garbage collections in a thread that copies a volume. The size of its heap is added, because a full collection takes longer in a large one. */
-export const THREAD_COLLECT_BYTES: number = 4 * 1024 * 1024;
+export const THREAD_GC_INTERVAL_BYTES: number = 4 * 1024 * 1024;
 
 /** Poll interval of a task that waits for a missing disk. */
 export const MISSING_DISK_CHECK_MS = 2_000;
@@ -307,7 +307,7 @@ export const PLACES_PER_DISK_MAX = 2_000;
 export const LINKS_IN_PATH_MAX = 40;
 
 /** Timeout for reading a disk's free space, and for discovering the disks. */
-export const ROOM_ANSWER_MS = 3_000;
+export const DISK_SPACE_TIMEOUT_MS = 3_000;
 
 /** After this time, the node asks its Docker Engine again where it keeps its data. */
 export const ENGINE_FOLDERS_AGE_MS = 300_000;

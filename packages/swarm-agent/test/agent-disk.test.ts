@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import type { AgentMessage, NodeCondition } from "@waggle/swarm-state";
 import type { Executor, RecordFiles } from "../src/index.ts";
-import { diskProblemOf } from "../src/system/disk-problem.ts";
+import { checkDisk } from "../src/system/check-disk.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_TIMEOUT_MS, LEFTOVERS_INTERVAL_MS } from "../src/limits.ts";
 import { nodeRecordFiles } from "../src/system/record-files.ts";
 import { DiskWatch } from "../src/worker/disk-watch.ts";
@@ -119,7 +119,7 @@ test.each([
   ["EMFILE", undefined],
 ])("%s: the disk %s", async (code, problem) => {
   const fail = (): Promise<void> => Promise.reject(Object.assign(new Error(code), { code }));
-  expect(await diskProblemOf(await testFolder(), fail, false)).toBe(problem);
+  expect(await checkDisk(await testFolder(), fail, false)).toBe(problem);
 });
 
 test("leftovers are searched for repeatedly, and one that stays does not block the others", async () => {

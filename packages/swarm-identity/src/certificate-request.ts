@@ -8,7 +8,7 @@ import {
   encode,
   objectId,
   readElements,
-  readOnly,
+  readSingleElement,
   sequence,
   Tag,
 } from "./x509/der.ts";
@@ -93,7 +93,7 @@ export function readCertificateRequest(request: string): RequestedKey {
 }
 
 function verifyRequest(der: Buffer): RequestedKey {
-  const [content, , signature] = readOnly(der, Tag.sequence);
+  const [content, , signature] = readSingleElement(der, Tag.sequence);
   const [, , publicKey] = readElements(bodyOf(content, Tag.sequence));
   if (!content || !publicKey || !isAcceptedKey(publicKey.raw)) {
     throw badRequest("its key is not on the curve P-256");

@@ -1,7 +1,7 @@
 import { type Entropy, systemEntropy } from "./entropy.ts";
 import { AUTHORITY_BACKDATING_MS, HOST_VALIDITY_MS } from "./limits.ts";
 import { type Authority, openAuthority } from "./x509/authority.ts";
-import { createCertifiedKey, firstOf } from "./x509/certificate.ts";
+import { createCertifiedKey, parseLeaf } from "./x509/certificate.ts";
 import { AUTHORITY_EXTENSIONS, serverExtensions } from "./x509/extensions.ts";
 import { encodeName } from "./x509/name.ts";
 
@@ -28,7 +28,7 @@ export interface HostOptions {
 }
 
 /** RFC 5280 gives this date to a certificate that does not expire. */
-const NO_END_MS = Date.UTC(9999, 11, 31, 23, 59, 59);
+const NO_EXPIRY_MS = Date.UTC(9999, 11, 31, 23, 59, 59);
 
 /**
  * Creates a CA for web server certificates. It does not expire, because users install it manually. Its dates do not depend on a clock.
@@ -38,7 +38,7 @@ export function createHostAuthority(name: string, entropy: Entropy = systemEntro
   const draft = {
     subject: encodeName([["commonName", name]]),
     notBeforeMs: Date.UTC(2000, 0),
-    notAfterMs: NO_END_MS,
+    notAfterMs: NO_EXPIRY_MS,
     extensions: AUTHORITY_EXTENSIONS,
   };
   return createCertifiedKey(draft, entropy);
@@ -70,7 +70,7 @@ export function issueHostCertificate(
  * @throws IdentityError `bad-certificate`.
  */
 export function readHostCertificate(chain: string): HostCertificate {
-  const { x509, notBeforeMs, notAfterMs } = firstOf(chain);
+  const { x509, notBeforeMs, notAfterMs } = parseLeaf(chain);
   // Node returns no text for an empty name.
   const issuer = (x509.issuer as string | undefined) ?? "";
   const [, name = "an unnamed issuer"] =

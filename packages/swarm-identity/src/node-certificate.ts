@@ -11,7 +11,7 @@ import {
 import { type Authority, openAuthority } from "./x509/authority.ts";
 import {
   badCertificate,
-  firstOf,
+  parseLeaf,
   parseCertificate,
   type ParsedCertificate,
   sha256,
@@ -120,7 +120,7 @@ export function signRequest(
  */
 export function readCertificate(certificate: string | X509Certificate): NodeCertificate {
   return contentOf(
-    typeof certificate === "string" ? firstOf(certificate) : parseCertificate(certificate),
+    typeof certificate === "string" ? parseLeaf(certificate) : parseCertificate(certificate),
   );
 }
 

@@ -1,5 +1,5 @@
-import { Turns } from "@waggle/swarm-state/turns";
-import { WORK_PER_TURN_MS } from "./limits.ts";
+import { TimeSlicer } from "@waggle/swarm-state/turns";
+import { TIME_SLICE_MS } from "./limits.ts";
 
 /** A source of time: the system clock in production, a simulated one in tests. */
 export interface Clock {
@@ -17,18 +17,18 @@ export interface Clock {
 }
 
 /** Yields to the event loop, so that other work can run. */
-export function nextTurn(clock: Clock): Promise<void> {
+export function yieldToEventLoop(clock: Clock): Promise<void> {
   return new Promise((resolve) => {
     if (clock.soon === undefined) clock.setTimer(0, resolve);
     else clock.soon(resolve);
   });
 }
 
-/** Splits long work into time slices of {@link WORK_PER_TURN_MS}. */
-export function createTurns(clock: Clock, piecesMax?: number): Turns {
-  return new Turns(
+/** Splits long work into time slices of {@link TIME_SLICE_MS}. */
+export function createTimeSlicer(clock: Clock, piecesMax?: number): TimeSlicer {
+  return new TimeSlicer(
     { now: () => clock.now(), nextTurn: (call) => clock.setTimer(0, call) },
-    WORK_PER_TURN_MS,
+    TIME_SLICE_MS,
     piecesMax,
   );
 }

@@ -30,7 +30,7 @@ export { createNodeAddressPlanner } from "./planner/node-addresses.ts";
 export { createPlanners } from "./planner/create-planners.ts";
 export { createScheduler } from "./planner/scheduler/scheduler.ts";
 export { createReaper } from "./planner/reaper.ts";
-export { isTaskDirty } from "./planner/task-dirt.ts";
+export { isTaskDirty } from "./planner/dirty-tasks.ts";
 export { type Constraint, parseConstraint } from "./planner/constraints.ts";
 export type { ChangedIds, Plan, PlannedChange, Planner, Reason, Wake } from "./planner/planner.ts";
 export {
@@ -83,7 +83,7 @@ export type { VariableReads, VariableUpdate, VariableWrites } from "./features/v
 export type { CallWebhook } from "./ports/webhook.ts";
 export type { OneOffCommand, OneOffRequest, OneOffWrites } from "./features/one-offs/api.ts";
 export type { JobReads, JobView, JobWrites, RunView } from "./features/schedules/api.ts";
-export type { NextTime } from "./rules/schedules/times.ts";
+export type { NextTime } from "./rules/schedules/occurrences.ts";
 export type { Clock } from "./clock.ts";
 export type { Logger } from "./logger.ts";
 export { ControlError, isControlError } from "./errors.ts";
@@ -133,7 +133,12 @@ export {
   /** @deprecated Use `decideNodeLiveness`. */
   decideNodeLiveness as decide,
 } from "./liveness/decide.ts";
-export type { NodeFacts, Verdict } from "./liveness/decide.ts";
+export type {
+  NodeFacts,
+  LivenessDecision,
+  /** @deprecated Use `LivenessDecision`. */
+  LivenessDecision as Verdict,
+} from "./liveness/decide.ts";
 export type { GossipPort, GossipState, Silence, Suspicion } from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
@@ -150,7 +155,7 @@ export type {
   PreviewedTasks,
   ProposedChange,
 } from "./explain/explanation.ts";
-export type { NamedObject } from "./rules/words.ts";
+export type { NamedObject } from "./rules/format.ts";
 export { restoreCluster, type RestoreClusterOptions } from "./recovery/restore-cluster.ts";
 export type {
   DeployRequest,

@@ -8,7 +8,7 @@ export interface DataFacts {
 }
 
 /** Measures and deletes the data of one node. All methods throw `TaskAccessError`. */
-export interface DataAccess {
+export interface NodeDataAccess {
   /**
    * Measures a volume or host path.
    * @param place A volume name, or an absolute path.

@@ -23,7 +23,7 @@ export {
   /** @deprecated Internal to Waggle's packages. */
   CERTIFICATE_NOT_ACCEPTED,
   /** @deprecated Internal to Waggle's packages. */
-  CHOSEN_SIGTERM,
+  EXPLICIT_SIGTERM as CHOSEN_SIGTERM,
   /** @deprecated Internal to Waggle's packages. */
   conditionConcerns,
   /** @deprecated Internal to Waggle's packages. */
@@ -129,7 +129,7 @@ export {
   /** @deprecated Internal to Waggle's packages. */
   understoodVersion,
   /** @deprecated Internal to Waggle's packages. */
-  stageName as uploadName,
+  stagingVolumeName as uploadName,
   /** @deprecated Internal to Waggle's packages. */
   USAGE_POINTS_MAX,
   /** @deprecated Internal to Waggle's packages. */

@@ -1,5 +1,5 @@
 /** The capacity and free space of a file system, as available to non-root programs. A total of 0 means no limit. */
-export interface DiskRoom {
+export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
   readonly totalInodes: number;
@@ -10,7 +10,7 @@ export interface DiskRoom {
 export interface NodeDisk {
   readonly mountPoint: string;
   /** The disk space. Absent if the disk does not respond. */
-  readonly room?: DiskRoom | undefined;
+  readonly room?: DiskSpace | undefined;
   /** True if the node or a task should write to the disk, but it is read-only. */
   readonly isReadOnly?: boolean | undefined;
 }

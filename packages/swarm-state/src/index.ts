@@ -248,8 +248,20 @@ export { type HostPath } from "./mounts/host-paths.ts";
 export { type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
 export type { LastBackup } from "./objects/cluster.ts";
 export type { CopySurvey, SurveyedCopy } from "./objects/volume.ts";
-export type { DataAccess, DataFacts } from "./data-access.ts";
-export type { DiskReport, DiskRoom, DiskUse, NodeDisk } from "./disk-report.ts";
+export type {
+  NodeDataAccess,
+  /** @deprecated Use `NodeDataAccess`. */
+  NodeDataAccess as DataAccess,
+  DataFacts,
+} from "./data-access.ts";
+export type {
+  DiskReport,
+  DiskSpace,
+  /** @deprecated Use `DiskSpace`. */
+  DiskSpace as DiskRoom,
+  DiskUse,
+  NodeDisk,
+} from "./disk-report.ts";
 export type { DataOrigin, SetAsideData } from "./objects/data-origin.ts";
 export { type AdvanceRequest, type CopyBarrier, VOLUME_MOMENTS_FEATURE } from "./copy-barriers.ts";
 export { ROLES } from "./objects/user.ts";
@@ -261,7 +273,9 @@ export {
   STANDBY_MAX_PAUSE_LABEL,
 } from "./objects/standby.ts";
 export type {
-  EarlierStore,
+  RetiredCopyStore,
+  /** @deprecated Use `RetiredCopyStore`. */
+  RetiredCopyStore as EarlierStore,
   StandbyCopy,
   StandbyPoints,
   StandbyProblem,

@@ -6,8 +6,8 @@ export { assert } from "./base/assert.ts";
 export { forwardAbort, onAbort, sleep, withDeadline } from "./base/abort.ts";
 export { Backoff, backoffMs, type BackoffRange } from "./work/backoff.ts";
 export { oneAtATime, orAborted, orTimeout, withResolvers } from "./base/promises.ts";
-export type { Place, Reconciler } from "./work/reconciler.ts";
-export { type Failure, WorkQueue } from "./work/work-queue.ts";
+export type { QueuePosition, Reconciler } from "./work/reconciler.ts";
+export { type ReconcileFailure, WorkQueue } from "./work/work-queue.ts";
 export { indexedView } from "./indexed-view.ts";
 export {
   ACCUSERS_MAX,
@@ -28,7 +28,7 @@ export { addressesOf, holdsAddresses } from "./objects/address-holders.ts";
 export {
   artifactIdOf,
   artifactsOf,
-  IMAGE_MARKS,
+  IMAGE_MARKER_REPOSITORIES,
   imageCopyOf,
   isDigest,
   STORED_IMAGE_HOST,
@@ -47,7 +47,7 @@ export {
   PULL_POLICY_LABEL,
   restartConditionOf,
 } from "./objects/compose-rules.ts";
-export { CHOSEN_SIGTERM } from "./objects/container-spec.ts";
+export { EXPLICIT_SIGTERM } from "./objects/container-spec.ts";
 export { platformFor } from "./objects/engine-platform.ts";
 export { imageRepository } from "./objects/executors.ts";
 export { HOST_PID_FEATURE, needsHostAccess } from "./objects/host-access.ts";
@@ -103,17 +103,17 @@ export {
 } from "./objects/volume.ts";
 export { OWN_DATA_SINCE, volumeId, VOLUME_GROUPS_SINCE, VOLUMES_SINCE } from "./objects/volume.ts";
 export { IDENTITY_IN_USE, CERTIFICATE_NOT_ACCEPTED, RESTART_RECORDED } from "./session/messages.ts";
-export { fromSentError, type SentError, toSentError } from "./sent-error.ts";
+export { deserializeError, type SerializedError, serializeError } from "./serialized-error.ts";
 export { isSameTrust } from "./session/trust.ts";
 export { mountedKey, storedKey } from "./tables/index-keys.ts";
 export { findFullBlock, findHostRoute, findNetworkIn, hasNodeAddressIn } from "./subnet-lookups.ts";
 export { TAR_BLOCK_BYTES, tarChecksumOf } from "./tar/header.ts";
-export { wholeArchive } from "./tar/scanner.ts";
+export { validateArchiveStream } from "./tar/scanner.ts";
 export { isPaused, startsUnhealthy, taskReasonOf, wasInterrupted } from "./task-reason.ts";
 export { portRanges, portSpan } from "./objects/port-ranges.ts";
 export { USAGE_POINTS_MAX, USAGE_STEP_MS } from "./task-usage.ts";
 export { COPY_BARRIERS, CopyBarriers } from "./copy-barriers.ts";
-export { stageName } from "./volume-access.ts";
+export { stagingVolumeName } from "./volume-access.ts";
 export { IMAGE_COPY_SINCE } from "./objects/container-spec.ts";
 export {
   copyVolumes,
@@ -122,7 +122,7 @@ export {
   storeIdOf,
   storeVolumeName,
 } from "./volume-copies.ts";
-export { chooseCopyWay, type CopyWay } from "./copy-ways.ts";
+export { chooseCopyMethod, type CopyMethod } from "./copy-methods.ts";
 export { LOG_SEARCH_TEXT_BYTES_MAX, logOriginOf, selectsLog } from "./log-search.ts";
 export { ADDED_STACKS_SINCE } from "./objects/user.ts";
 export { FieldShapeError } from "./schema/schema.ts";

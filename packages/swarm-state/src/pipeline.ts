@@ -7,7 +7,7 @@ import type { SwarmPosition } from "./codec/swarm-model.ts";
 import type { CommittedState } from "./core/committed.ts";
 import { checkedTime } from "./core/options.ts";
 import { StoreError } from "./errors.ts";
-import { Head } from "./head.ts";
+import { SpeculativeState } from "./speculative-state.ts";
 import { understoodVersion } from "./lookups.ts";
 import type { SwarmObject } from "./objects/object.ts";
 import type { ResolvedOptions } from "./options.ts";
@@ -45,7 +45,7 @@ interface InFlight {
 export class Pipeline {
   readonly #options: ResolvedOptions;
   readonly #committed: Committed;
-  readonly #head: Head;
+  readonly #head: SpeculativeState;
   /** By token, in the order of proposal. */
   readonly #inFlight = new Map<number, InFlight>();
   /** The last transaction in `#inFlight`. */
@@ -61,7 +61,7 @@ export class Pipeline {
   constructor(options: ResolvedOptions, committed: Committed) {
     this.#options = options;
     this.#committed = committed;
-    this.#head = new Head(committed.tables);
+    this.#head = new SpeculativeState(committed.tables);
   }
 
   startLeading(): void {

@@ -1,5 +1,5 @@
 import { ACTIONS_SINCE, actionSchema, type Attribution } from "./codec/entry.ts";
-import { Writes } from "./core/writes.ts";
+import { WriteSet } from "./core/write-set.ts";
 import { StoreError } from "./errors.ts";
 import { OBJECT_BYTES_MAX } from "./limits.ts";
 import { understoodVersion } from "./lookups.ts";
@@ -30,13 +30,13 @@ export interface TransactionSetup {
 /** A running transaction. Its changes are visible only to itself. */
 export class OpenTransaction extends TablesView implements Transaction {
   readonly #setup: TransactionSetup;
-  readonly #writes: Writes<SwarmObject>;
+  readonly #writes: WriteSet<SwarmObject>;
   /** The state version that all managers understand, cached until the cluster object is written. */
   #understood: number | undefined;
   attribution: Attribution = {};
 
   constructor(setup: TransactionSetup) {
-    const writes = new Writes(setup.below, ({ kind, id }) => objectKey(kind, id));
+    const writes = new WriteSet(setup.below, ({ kind, id }) => objectKey(kind, id));
     super(writes.tables, () => setup.index);
     this.#setup = setup;
     this.#writes = writes;

@@ -1,4 +1,4 @@
-import { InOrder } from "./core/in-order.ts";
+import { CursorIterable } from "./core/cursor-iterable.ts";
 import type { ObjectKind, ObjectOf } from "./objects/object.ts";
 import { type Task, taskName } from "./objects/task.ts";
 import type { View } from "./store.ts";
@@ -27,7 +27,7 @@ export class TablesView implements View {
 
   list<K extends ObjectKind>(kind: K, after = ""): Iterable<ObjectOf<K>> {
     const table = this.#tables.of(kind);
-    return new InOrder<ObjectOf<K>>(table, () => table.ids(), after);
+    return new CursorIterable<ObjectOf<K>>(table, () => table.ids(), after);
   }
 
   count(kind: ObjectKind): number {
@@ -42,13 +42,13 @@ export class TablesView implements View {
   listNamed<K extends ObjectKind>(kind: K, name: string): Iterable<ObjectOf<K>> {
     if (kind === "task") return this.#tasksNamed(foldName(name)) as ObjectOf<K>[];
     const table = this.#tables.of(kind);
-    return new InOrder<ObjectOf<K>>(table, () => table.named(foldName(name)));
+    return new CursorIterable<ObjectOf<K>>(table, () => table.named(foldName(name)));
   }
 
   listByNamePrefix<K extends ObjectKind>(kind: K, prefix: string): Iterable<ObjectOf<K>> {
     const table = this.#tables.of(kind);
     const first = foldName(prefix);
-    const named = (name: string) => new InOrder<ObjectOf<K>>(table, () => table.named(name));
+    const named = (name: string) => new CursorIterable<ObjectOf<K>>(table, () => table.named(name));
     return {
       *[Symbol.iterator]() {
         const names = table.names();
@@ -65,7 +65,7 @@ export class TablesView implements View {
     after = "",
   ): Iterable<ObjectOf<K>> {
     const table = this.#tables.of(kind);
-    return new InOrder<ObjectOf<K>>(table, () => table.keyed(index, key), after);
+    return new CursorIterable<ObjectOf<K>>(table, () => table.keyed(index, key), after);
   }
 
   countBy(kind: ObjectKind, index: IndexName, key: string): number {

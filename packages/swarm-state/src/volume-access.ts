@@ -50,6 +50,6 @@ export interface VolumeAccess {
 }
 
 /** Returns the name of a staging volume, which holds the new data of a move or import until it replaces the old data. */
-export function stageName(moveId: string): string {
+export function stagingVolumeName(moveId: string): string {
   return `waggle-import-${moveId}`;
 }

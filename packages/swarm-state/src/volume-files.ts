@@ -23,7 +23,7 @@ export interface VolumeDeparture {
 
 /**
  * Copies the files of volumes with all their attributes. New data are written beside the volume, into a _staging volume_: the volume
- * `stageName`, which no task mounts. `VolumeAccess` can read and discard it. Methods throw as those of `VolumeAccess` do.
+ * `stagingVolumeName`, which no task mounts. `VolumeAccess` can read and discard it. Methods throw as those of `VolumeAccess` do.
  */
 export interface VolumeFiles {
   /** Why the node cannot use the other methods, such as `it does not run as root`. `undefined` if it can. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TarEntry } from "../src/index.ts";
-import { wholeArchive } from "../src/internal.ts";
+import { validateArchiveStream } from "../src/internal.ts";
 
 const END = "\0".repeat(1024);
 
@@ -22,7 +22,9 @@ async function pass(archive: string, failure?: Error) {
   const entries: TarEntry[] = [];
   let passed = "";
   try {
-    for await (const data of wholeArchive(parts(), { entry: (each) => entries.push(each) }))
+    for await (const data of validateArchiveStream(parts(), {
+      entry: (each) => entries.push(each),
+    }))
       passed += Buffer.from(data).toString("latin1");
     return { passed, entries };
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { Address } from "./address.ts";
 import { invalid } from "./internal/failures.ts";
-import { mistake, requireType } from "./internal/mistakes.ts";
+import { invalidValueError, requireType } from "./internal/argument-checks.ts";
 import { HOST_LENGTH_MAX } from "./limits.ts";
 
 const pattern = /^(?:\[([^\][]*)\]|([^:\][]*)):([0-9]{1,5})$/;
@@ -39,7 +39,7 @@ export function checkAddress(address: Address, portMin: 0 | 1): Address {
   }
   const { host, port } = address;
   if (!Number.isInteger(port) || port < portMin || port > 65_535) {
-    throw mistake(`the port of an address must be ${portMin} to 65535`, port);
+    throw invalidValueError(`the port of an address must be ${portMin} to 65535`, port);
   }
   if (host === "" || host.length > HOST_LENGTH_MAX) throw invalid("an address needs a host");
   return address;

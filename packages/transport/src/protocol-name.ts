@@ -1,5 +1,5 @@
 import { TransportError } from "./errors.ts";
-import { requireType } from "./internal/mistakes.ts";
+import { requireType } from "./internal/argument-checks.ts";
 import { PROTOCOL_NAME_LENGTH_MAX } from "./limits.ts";
 
 const pattern = /^[a-z0-9-]+\/[0-9]+$/;

@@ -142,7 +142,7 @@ function describeFailure(cause: unknown): string {
 }
 
 /** Reports the last action and offers to undo it, until the user closes the notice. */
-export function Outcome() {
+export function ActionNotice() {
   const applied = lastApplied.value;
   return (
     <div class="outcome" role="status">

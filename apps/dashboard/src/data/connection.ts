@@ -6,9 +6,9 @@ import { token } from "../router.ts";
 import { caller } from "./access.ts";
 import { addChanges } from "./activity.ts";
 import { applyRows, beginState, completeState, setLeader } from "./apply.ts";
-import { askForProof, moveToAnotherManager } from "./failover.ts";
+import { verifyManager, moveToAnotherManager } from "./failover.ts";
 import { gossip, loads, managerReports } from "./measurements.ts";
-import { chunksOf, connection, RequestError, sendWithToken } from "./request.ts";
+import { readChunks, connection, RequestError, sendWithToken } from "./request.ts";
 import { server } from "./swarm.ts";
 
 /** Why the manager refused the last stream. Empty if it did not. */
@@ -23,7 +23,7 @@ export async function stayConnected(): Promise<void> {
     await untilVisible();
     const known = server.value;
     const isThere =
-      known === undefined || (await askForProof(location.origin, known)) !== undefined;
+      known === undefined || (await verifyManager(location.origin, known)) !== undefined;
     if (isThere) await follow();
     else {
       connection.value = "lost";
@@ -50,7 +50,7 @@ async function follow(): Promise<void> {
   let silence = setTimeout(end, SILENCE_MS_MAX);
   let isRefused = false;
   try {
-    for await (const message of messagesOf(
+    for await (const message of readMessages(
       await sendWithToken(pageEndpoints.streamState.path, { signal: ended.signal }),
     )) {
       clearTimeout(silence);
@@ -69,10 +69,10 @@ async function follow(): Promise<void> {
 }
 
 /** Parses server-sent events. `EventSource` is unsuitable because it cannot send the token in a header. */
-async function* messagesOf(response: Response): AsyncGenerator<LiveMessage> {
+async function* readMessages(response: Response): AsyncGenerator<LiveMessage> {
   const decoder = new TextDecoder();
   let rest = "";
-  for await (const chunk of chunksOf(response)) {
+  for await (const chunk of readChunks(response)) {
     const events = (rest + decoder.decode(chunk, { stream: true })).split("\n\n");
     rest = events.pop() ?? "";
     for (const event of events) yield JSON.parse(event.slice("data: ".length)) as LiveMessage;

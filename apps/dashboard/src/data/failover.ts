@@ -10,7 +10,7 @@ const isHttps = location.protocol === "https:";
 let isLeaving = false;
 
 /** Verifies that the server at `origin` is the expected manager, without sending the token: any local user could take over a stopped manager's port. Over HTTPS, the certificate is the proof. Returns `undefined` if the server fails the check or does not respond. */
-export async function askForProof(origin: string, expected: Server): Promise<Proof | undefined> {
+export async function verifyManager(origin: string, expected: Server): Promise<Proof | undefined> {
   const nonce = crypto.randomUUID();
   const bytes = (text: string) => new TextEncoder().encode(text);
   try {
@@ -45,7 +45,7 @@ export async function moveToAnotherManager(options: {
 }
 
 async function originIfUsable(manager: OtherManager, needsLeader: boolean): Promise<string> {
-  const answer = await askForProof(manager.origin, manager);
+  const answer = await verifyManager(manager.origin, manager);
   if (answer === undefined || (needsLeader && !answer.hasLeader)) throw new Error("not usable");
   return manager.origin;
 }

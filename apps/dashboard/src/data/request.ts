@@ -53,7 +53,7 @@ export function post(path: string, body?: object): Promise<Response> {
 }
 
 /** The body of a response, as it arrives. */
-export async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array> {
+export async function* readChunks({ body }: Response): AsyncGenerator<Uint8Array> {
   const reader = body?.getReader();
   while (reader !== undefined) {
     const { done, value } = await reader.read();

@@ -1,6 +1,6 @@
 import { endpoints, formatPath } from "@waggle/client/internal/endpoints";
 import { useEffect, useState } from "preact/hooks";
-import { chunksOf, connection, request } from "../data/request.ts";
+import { readChunks, connection, request } from "../data/request.ts";
 import { messageOf } from "../format.ts";
 import { LOG_LINES_MAX } from "../limits.ts";
 import { type LogLine, LogReader } from "./log-reader.ts";
@@ -53,7 +53,7 @@ async function read(url: string, signal: AbortSignal, show: (log: Log) => void):
     const reader = new LogReader(
       response.headers.get("Content-Type")?.includes("multiplexed") === true,
     );
-    for await (const chunk of chunksOf(response)) {
+    for await (const chunk of readChunks(response)) {
       lines = lines.concat(reader.push(chunk)).slice(-LOG_LINES_MAX);
       timer ??= setTimeout(() => draw(), DRAW_DELAY_MS);
     }

@@ -6,7 +6,7 @@ import { loads } from "../data/measurements.ts";
 import { compareTasks, conditionOf, isWanted, nodes, roleOf, tasksByNode } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";
-import { Badge, Facts, Gone, PageHead, Panel } from "../parts/basics.tsx";
+import { Badge, PropertyList, NotFound, PageHead, Panel } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { TaskTable } from "../parts/task-table.tsx";
 import { useUsage } from "../parts/usage.tsx";
@@ -16,7 +16,7 @@ import { FreeDisk, LoadMeters } from "./node-column.tsx";
 export function NodePage({ id }: { readonly id: string }) {
   const node = nodes.value.get(id);
   const usage = useUsage({ node: id, history: "1" });
-  if (node === undefined) return <Gone kind="node" />;
+  if (node === undefined) return <NotFound kind="node" />;
   const tasks = tasksByNode.list(id).filter(({ hasEnded }) => !hasEnded);
   const revision = `${node.version} ${tasksByNode.revision(id)}`;
   return (
@@ -56,7 +56,7 @@ function Details({ node }: { readonly node: NodeRow }) {
   const labels = Object.entries(data?.Spec.Labels ?? {}).map((pair) => pair.join("="));
   return (
     <Panel title="Details">
-      <Facts
+      <PropertyList
         rows={{
           Load: <LoadMeters load={load} />,
           "Free disk": <FreeDisk load={load} />,

@@ -24,8 +24,8 @@ import {
   Bar,
   CopyButton,
   ErrorText,
-  Facts,
-  Gone,
+  PropertyList,
+  NotFound,
   HealthBadge,
   PageHead,
   Panel,
@@ -51,7 +51,7 @@ interface ServiceProps {
 export function ServicePage(props: { readonly id: string; readonly tab: string }) {
   const { id } = props;
   const service = services.value.get(id);
-  if (service === undefined) return <Gone kind="service" />;
+  if (service === undefined) return <NotFound kind="service" />;
   const health = healthOfService(service);
   const mayChange = mayDeploy(service.stack);
   const tabs = mayChange ? TABS : READER_TABS;
@@ -159,7 +159,7 @@ function Details({ service }: ServiceProps) {
   return (
     <Panel title="Details">
       <ErrorText error={error} />
-      <Facts
+      <PropertyList
         rows={{
           Stack: service.stack && <StackLink name={service.stack} />,
           Runs: <code>{shortenImages(service.runs)}</code>,

@@ -11,7 +11,7 @@ import {
 import { tasksByService } from "../data/swarm.ts";
 import { LogSearch } from "../logs/log-search.tsx";
 import { LogView } from "../logs/log-view.tsx";
-import { Gone, HealthBadge, PageHead, Panel, Tabs } from "../parts/basics.tsx";
+import { NotFound, HealthBadge, PageHead, Panel, Tabs } from "../parts/basics.tsx";
 import { Explanation } from "../parts/explanation.tsx";
 import { Routes, useRoutes } from "../parts/routes.tsx";
 import { Schedules } from "../parts/schedules.tsx";
@@ -30,7 +30,7 @@ export function StackPage({ id, tab }: { readonly id: string; readonly tab: stri
   if (application === undefined)
     return (
       <>
-        <Gone kind="stack" />
+        <NotFound kind="stack" />
         {mayDeploy(id) && <LogSearch key={id} scope={`stack=${id}`} />}
       </>
     );

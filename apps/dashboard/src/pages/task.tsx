@@ -9,7 +9,7 @@ import { LogView } from "../logs/log-view.tsx";
 import {
   Badge,
   ErrorText,
-  Facts,
+  PropertyList,
   NodeLink,
   PageHead,
   Panel,
@@ -81,7 +81,7 @@ function Details({ task }: { readonly task: TaskJson }) {
   const hasExited = ["complete", "shutdown", "failed"].includes(state);
   return (
     <Panel title="Details">
-      <Facts
+      <PropertyList
         rows={{
           Service: <ServiceLink id={task.ServiceID} />,
           Node: <NodeLink id={task.NodeID ?? ""} />,

@@ -108,7 +108,11 @@ export function Filter(props: {
 }
 
 /** A list of labels and values. Rows without a value are omitted. */
-export function Facts({ rows }: { readonly rows: Readonly<Record<string, ComponentChildren>> }) {
+export function PropertyList({
+  rows,
+}: {
+  readonly rows: Readonly<Record<string, ComponentChildren>>;
+}) {
   const shown = Object.entries(rows).filter(([, value]) => value !== undefined && value !== "");
   return (
     <dl class="facts">
@@ -180,7 +184,7 @@ export function ErrorText({ error }: { readonly error: string | undefined }) {
   );
 }
 
-export function Gone({ kind }: { readonly kind: string }) {
+export function NotFound({ kind }: { readonly kind: string }) {
   return (
     <>
       <PageHead title={`No such ${kind}`} />

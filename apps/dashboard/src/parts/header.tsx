@@ -45,7 +45,7 @@ export function Header() {
           </a>
         ))}
       </nav>
-      <Jump />
+      <QuickSearch />
       <span class={`connection ${state}`} role="status">
         {state === "live" ? `live from ${nodeName(server.value?.nodeId ?? "")}` : "not connected"}
       </span>
@@ -60,7 +60,7 @@ export function Header() {
 }
 
 /** Opens a stack, service or node by its name. The key `/` moves the focus here. */
-function Jump() {
+function QuickSearch() {
   const input = useRef<HTMLInputElement>(null);
   const [text, setText] = useState("");
   useLayoutEffect(() => {

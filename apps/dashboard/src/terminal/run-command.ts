@@ -1,7 +1,7 @@
 import { formatPath } from "@waggle/client/internal/endpoints";
 import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import type { Terminal } from "@xterm/xterm";
-import { chunksOf, connection, getJson, post, request } from "../data/request.ts";
+import { readChunks, connection, getJson, post, request } from "../data/request.ts";
 
 export interface Command {
   readonly taskId: string;
@@ -40,7 +40,7 @@ export async function runCommand(
   ];
   terminal.focus();
   try {
-    for await (const chunk of chunksOf(output)) {
+    for await (const chunk of readChunks(output)) {
       await new Promise<void>((resolve) => terminal.write(chunk, resolve));
     }
   } finally {

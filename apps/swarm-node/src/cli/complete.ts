@@ -1,7 +1,7 @@
 import type { Command, Option } from "commander";
 import { type Client, createClient } from "@waggle/client";
 import { LOCAL, readContexts } from "@waggle/client/internal";
-import { createRemoteClient, machinesOf } from "@waggle/client/internal/machines";
+import { createRemoteClient, loadMachines } from "@waggle/client/internal/machines";
 import type { CliIo } from "../io/cli-io.ts";
 import { COMPLETION_SSH_TIMEOUT_MS, COMPLETION_TIMEOUT_MS } from "../limits.ts";
 import { splitWords } from "./arguments.ts";
@@ -75,12 +75,17 @@ async function candidatesAt(at: Position, last: string, io: CliIo): Promise<Cand
   if (option === undefined && command.commands.length > 0)
     return help.visibleCommands(command).map((child) => [child.name(), child.description()]);
   const placeholder = option === undefined ? argument?.name() : /<(.*)>/.exec(option.flags)?.[1];
-  const words = (option ?? argument)?.argChoices ?? (await namesOf(placeholder ?? "", at, io));
+  const words =
+    (option ?? argument)?.argChoices ?? (await listCompletionNames(placeholder ?? "", at, io));
   return words.map((word) => [word]);
 }
 
 /** Lists the names to complete. Omits those with special characters, because they come from other nodes and the shell inserts them unquoted. */
-async function namesOf(kind: string, { command, values }: Position, io: CliIo): Promise<string[]> {
+async function listCompletionNames(
+  kind: string,
+  { command, values }: Position,
+  io: CliIo,
+): Promise<string[]> {
   if (kind === "context") return [LOCAL, ...readContexts(io.env).all.map(({ name }) => name)];
   const short = await shortNames(kind, values, io);
   // In a project's folder, the commands of Compose offer only its own services.
@@ -107,7 +112,7 @@ async function namesInSwarm(kind: string, values: Position["values"], io: CliIo)
   const client =
     context === undefined
       ? createClient({ socketPath: clientSocketPath(values, io), timeoutMs: COMPLETION_TIMEOUT_MS })
-      : createRemoteClient(machinesOf(context, io.env, "never"), COMPLETION_SSH_TIMEOUT_MS);
+      : createRemoteClient(loadMachines(context, io.env, "never"), COMPLETION_SSH_TIMEOUT_MS);
   const names = await list(client).catch(() => []);
   client.close();
   return names;

@@ -4,18 +4,18 @@ import type { CliIo } from "../io/cli-io.ts";
 import { type GlobalOptions, selectContext } from "./context.ts";
 
 /** Commands that always act on this machine. */
-const HERE = ["run", "demo", "systemd install", "systemd uninstall"];
+const LOCAL_COMMANDS = ["run", "demo", "systemd install", "systemd uninstall"];
 
 /** Commands that change one specific node, and so cannot go to an arbitrary manager of a context. */
-const OF_ONE_NODE = ["init", "join", "leave", "restore"];
+const SINGLE_NODE_COMMANDS = ["init", "join", "leave", "restore"];
 
 /** Keeps a command from acting silently on another machine than its user may expect. @throws InvalidArgumentError */
 export function guardMachine(command: Command, io: CliIo): void {
   const { parent } = command;
   const name = parent?.parent ? `${parent.name()} ${command.name()}` : command.name();
   const options = command.optsWithGlobals<GlobalOptions>();
-  if (HERE.includes(name)) guardThisMachine(name, options, io);
-  else if (OF_ONE_NODE.includes(name)) guardOneNode(name, options, io);
+  if (LOCAL_COMMANDS.includes(name)) guardThisMachine(name, options, io);
+  else if (SINGLE_NODE_COMMANDS.includes(name)) guardOneNode(name, options, io);
   else if (name === "unlock") requireSsh(name, selectContext(options, io));
 }
 

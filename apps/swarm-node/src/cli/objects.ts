@@ -17,7 +17,7 @@ export const OBJECT_NAME = "name, ID, or unique ID prefix";
 export const NODE_NAME = "ID, unique ID prefix, hostname, or `self` for this node";
 
 /** What the commands `ls`, `inspect` and `rm` need to know about a kind. `Options` are the kind's own. */
-export interface Kind<T, Options = unknown> {
+export interface ObjectCommandSpec<T, Options = unknown> {
   /** How an object is named, for the help. */
   readonly naming: string;
   /** The keys of `--filter`, for the help. */
@@ -46,7 +46,7 @@ interface ListOptions extends FormatOptions {
 /** Adds `ls`, `inspect` and `rm` to the command of a kind. Returns them, for the kind's own options. */
 export function addObjectCommands<T, Options>(
   group: CliCommand,
-  kind: Kind<T, Options>,
+  kind: ObjectCommandSpec<T, Options>,
   io: CliIo,
 ): Readonly<Record<"ls" | "inspect" | "rm", CliCommand>> {
   const noun = group.name();

@@ -1,7 +1,7 @@
 // The services and tasks that the commands of Compose, such as `ps` and `exec`, act on.
 import { type Command, InvalidArgumentError } from "commander";
 import type { Client, ServiceJson, TaskJson } from "@waggle/client";
-import { servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import { listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { shortId } from "../io/output.ts";
 import { requireStack } from "./project.ts";
@@ -11,7 +11,7 @@ export const SERVICE_NAME = "service name in the Compose file, or full service n
 
 /** Lists the services of a stack. @throws Error if it has none. */
 export async function requireServices(client: Client, stack: string): Promise<ServiceJson[]> {
-  const services = await servicesOfStack(client, stack);
+  const services = await listStackServices(client, stack);
   if (services.length > 0) return services;
   throw new Error(
     `no service belongs to a stack ${stack}. \`swarm-node stack ls\` lists the stacks.`,
@@ -50,7 +50,7 @@ const ENTERABLE = ["running", "starting"];
  * number. Returns `undefined` for a name that the node has to look up: that of a task, or of a container of its Engine.
  * @throws Error if the service has no such task.
  */
-export async function tasksOfName(
+export async function findExecTargets(
   client: Client,
   name: string,
   index: number | undefined,

@@ -148,7 +148,7 @@ export function withStackArgument<T extends Command>(command: T): T {
 }
 
 /** The stack of a command with {@link withStackArgument}. */
-export async function stackOf(
+export async function resolveStackName(
   command: Command,
   given: string | undefined,
   io: CliIo,

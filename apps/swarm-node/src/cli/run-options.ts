@@ -34,7 +34,7 @@ export async function engineSocket(
 }
 
 /** Selects the Engine for a node, which keeps polling while there is none. @throws InvalidArgumentError */
-export async function engineOfNode(
+export async function selectNodeEngine(
   options: { readonly engine?: string; readonly takeDockerSocket: boolean },
   ownSocket: string,
   { env, signal }: CliIo,

@@ -123,9 +123,9 @@ async function findFullNames(
   { client, io }: Session,
 ): Promise<string[]> {
   const section = SECTIONS[kind] ?? "services";
-  const project = names.length === 0 ? undefined : await projectOf(command, io);
+  const project = names.length === 0 ? undefined : await tryFindProject(command, io);
   if (project === undefined) return [...names];
-  const fullName = await fullNamesOf(project, section);
+  const fullName = await loadFullNames(project, section);
   const parts = names.map((name) => split(name, kind, project));
   const isReading = [command, command.parent].some((each) => READING.includes(each?.name() ?? ""));
   const wanted = parts.flatMap(([key]) => [key, fullName(key)]);
@@ -171,7 +171,7 @@ async function findFullNames(
 }
 
 /** Finds the command's project. An invalid Compose file must not stop a command that was given a full name. */
-async function projectOf(command: Command, io: CliIo): Promise<ProjectOutline | undefined> {
+async function tryFindProject(command: Command, io: CliIo): Promise<ProjectOutline | undefined> {
   try {
     return await findProject(command, io);
   } catch (error) {
@@ -184,7 +184,7 @@ async function projectOf(command: Command, io: CliIo): Promise<ProjectOutline | 
   }
 }
 
-async function fullNamesOf(project: ProjectOutline, section: Section) {
+async function loadFullNames(project: ProjectOutline, section: Section) {
   const plain = (key: string): string => project[section].get(key) ?? `${project.name}_${key}`;
   if (section !== "services") return plain;
   const { serviceName } = await import("@waggle/compose/stack");

@@ -1,13 +1,13 @@
 import { isIPv6 } from "node:net";
 import type { Client, NodeJson, PortJson, ServiceJson } from "@waggle/client";
-import { mapLimited, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import { mapLimited, listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { Deployment } from "@waggle/deploy/internal";
 import type { CliIo } from "../io/cli-io.ts";
 import { counted, renderLines } from "../io/output.ts";
-import { REACH_AT_ONCE } from "../limits.ts";
-import type { Place } from "../reach/nodes.ts";
+import { REACH_CONCURRENCY } from "../limits.ts";
+import type { ProbeTarget } from "../reach/nodes.ts";
 import { numbersText, type PortRange, rangesOf } from "../reach/port-ranges.ts";
-import type { Visitor } from "./visitor.ts";
+import type { AddressProber } from "./address-prober.ts";
 
 /** Ports on which programs usually speak HTTP. Others are printed without a scheme. */
 const WEB_PORT = /^(?:80|[3459]000|8\d{3})$/;
@@ -65,9 +65,9 @@ export function isServerError({ status = 0 }: Pick<AddressResult, "status">): bo
 export async function describeAddresses(
   client: Client,
   name: string,
-  visitor: Visitor,
+  visitor: AddressProber,
 ): Promise<Addresses> {
-  const services = await servicesOfStack(client, name);
+  const services = await listStackServices(client, name);
   const nodes = (await client.nodes.list()).filter(({ Status }) => Status.State !== "down");
   nodes.sort((a, b) => Number(isLeader(b)) - Number(isLeader(a)));
   const filters = { label: `${STACK_LABEL}=${name}`, "desired-state": ["ready", "running"] };
@@ -101,7 +101,7 @@ export async function describeAddresses(
     return [...described, ...ofHost];
   };
   const lines = new Set<string>();
-  const results = await mapLimited(services, REACH_AT_ONCE, async (service) =>
+  const results = await mapLimited(services, REACH_CONCURRENCY, async (service) =>
     (await describe(service)).map(({ text, url, port, answers, status, problem }) => {
       lines.add(`${service.Spec.Name} ${text}`);
       return { service: service.Spec.Name, url, port, answers, status, problem };
@@ -133,7 +133,7 @@ function splitByNodes(nodes: readonly NodeJson[], range: PortRange): PortRange[]
   return [...parts.values()];
 }
 
-async function describeRange(nodes: readonly NodeJson[], range: PortRange, visitor: Visitor) {
+async function describeRange(nodes: readonly NodeJson[], range: PortRange, visitor: AddressProber) {
   const [port] = range;
   const open = nodes.filter((node) => whyClosed(node, port) === undefined);
   // Nodes can share a machine, as in the demo. One of them then has the port.
@@ -143,7 +143,7 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
   const answering = await visitor.tryPort(places, port);
   const [shown = places[0]] = answering;
   const [first] = closed;
-  const result = await resultOf(shown, range, answering, visitor);
+  const result = await probeAddress(shown, range, answering, visitor);
   const answers = `${verbOf(result)} at ${addressOf(shown, range)}`;
   const isAlike = answering.length === 0 || answering.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
@@ -161,7 +161,7 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
 async function describeHostPorts(
   client: Client,
   { ID: id, Spec: spec }: ServiceJson,
-  visitor: Visitor,
+  visitor: AddressProber,
 ): Promise<Described[]> {
   const ports = spec.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? [];
   if (ports.length === 0) return [];
@@ -177,18 +177,18 @@ async function describeHostPorts(
   });
   const describe = async (range: PortRange): Promise<Described> => {
     const answering = await visitor.tryPort(places, range[0]);
-    const result = await resultOf(places[0], range, answering, visitor);
+    const result = await probeAddress(places[0], range, answering, visitor);
     const where = `${addressOf(places[0], range)} on ${node.Description.Hostname}`;
     return { ...result, text: `${verbOf(result)} at ${where}` };
   };
   return Promise.all(rangesOf(published).map(describe));
 }
 
-async function resultOf(
-  place: Place | undefined,
+async function probeAddress(
+  place: ProbeTarget | undefined,
   range: PortRange,
-  answering: readonly Place[],
-  visitor: Visitor,
+  answering: readonly ProbeTarget[],
+  visitor: AddressProber,
 ): Promise<Omit<AddressResult, "service">> {
   const address = addressOf(place, range);
   const url = place !== undefined && address.includes("://") ? address : undefined;
@@ -201,7 +201,7 @@ function portText(range: PortRange): string {
   return `${numbersText(range)}/${range[0].Protocol ?? "tcp"}`;
 }
 
-function addressOf(place: Place | undefined, range: PortRange): string {
+function addressOf(place: ProbeTarget | undefined, range: PortRange): string {
   const [port] = range;
   const { PublishedPort: published = 0, TargetPort: target = 0, Protocol: protocol = "tcp" } = port;
   const host = port.HostIP ?? place?.address ?? "localhost";

@@ -2,11 +2,11 @@ import { repeatWhileDown } from "@waggle/deploy/internal";
 import { type AddressReport, describeAddresses, type StackIo } from "./addresses.ts";
 import { printRoutes } from "./routes.ts";
 import { describeServerErrors } from "./server-errors.ts";
-import { Visitor } from "./visitor.ts";
+import { AddressProber } from "./address-prober.ts";
 
 /** Tries the ports and routes of a stack from this machine, and prints them with their warnings. */
 export async function reportAddresses(io: StackIo, stack: string): Promise<AddressReport> {
-  const visitor = new Visitor(io.env);
+  const visitor = new AddressProber(io.env);
   const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack, visitor));
   io.out(ports.text);
   const routes = await printRoutes(io, stack, ports, visitor);

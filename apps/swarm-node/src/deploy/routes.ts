@@ -12,14 +12,14 @@ import {
   type StackIo,
   verbOf,
 } from "./addresses.ts";
-import type { Visitor } from "./visitor.ts";
+import type { AddressProber } from "./address-prober.ts";
 
 /** Prints the addresses of a stack's routes, and their problems. Waits a short time for first certificates. */
 export async function printRoutes(
   io: StackIo,
   stack: string,
   { idle, nodes }: Addresses,
-  visitor: Visitor,
+  visitor: AddressProber,
 ): Promise<AddressReport> {
   const read = async (): Promise<RouteJson[]> =>
     (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);

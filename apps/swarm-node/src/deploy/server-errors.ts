@@ -3,7 +3,12 @@ import type { Client } from "@waggle/client";
 import { mapLimited } from "@waggle/client/internal";
 import { messageOf } from "../errors.ts";
 import { renderLines } from "../io/output.ts";
-import { PAGE_LOG_CHARS_MAX, PAGE_LOG_LINES, REACH_ANSWER_MS, REACH_AT_ONCE } from "../limits.ts";
+import {
+  PAGE_LOG_CHARS_MAX,
+  PAGE_LOG_LINES,
+  REACH_RESPONSE_TIMEOUT_MS,
+  REACH_CONCURRENCY,
+} from "../limits.ts";
 import { type AddressResult, isServerError } from "./addresses.ts";
 
 /** Warns of each server error. Some applications name the cause only on their page, and others only in their output. */
@@ -13,7 +18,7 @@ export async function describeServerErrors(
 ): Promise<string> {
   const failed = addresses.filter(isServerError);
   const names = [...new Set(failed.map(({ service }) => service))];
-  const lines = await mapLimited(names, REACH_AT_ONCE, async (name) => [
+  const lines = await mapLimited(names, REACH_CONCURRENCY, async (name) => [
     ...failed
       .filter(({ service }) => service === name)
       .map(({ url, problem }) => `Warning: ${name} fails at ${url} with ${problem}`),
@@ -25,7 +30,7 @@ export async function describeServerErrors(
 
 /** The last log lines of one running task. The service's log would also include tasks of earlier revisions. */
 async function lastOutput({ tasks }: Client, service: string): Promise<string[]> {
-  const signal = AbortSignal.timeout(REACH_ANSWER_MS);
+  const signal = AbortSignal.timeout(REACH_RESPONSE_TIMEOUT_MS);
   const lines: string[] = [];
   try {
     const [task] = await tasks.list({ filters: { service, "desired-state": "running" }, signal });

@@ -10,7 +10,7 @@ import {
 } from "@waggle/client/internal";
 import {
   type Machine,
-  machinesOf,
+  loadMachines,
   Ssh,
   withMachines,
   withSwarmNode,
@@ -87,10 +87,14 @@ export async function checkAddresses(context: Context, { env, signal }: CliIo): 
     const message = `not tried from this machine: ${messageOf(error).replace(/\.$/, "")}`;
     return [{ check: "outside-port", level: "warning", subject: "ports and routes", message }];
   };
-  const findings = await withMachines(machinesOf(context, env, "never"), signal, async (client) => {
-    const { ControlAvailable: isManager, Error: error } = (await client.info()).Swarm;
-    return isManager && error === "" ? checkFromOutside(client, env).catch(notTried) : [];
-  }).catch(() => []);
+  const findings = await withMachines(
+    loadMachines(context, env, "never"),
+    signal,
+    async (client) => {
+      const { ControlAvailable: isManager, Error: error } = (await client.info()).Swarm;
+      return isManager && error === "" ? checkFromOutside(client, env).catch(notTried) : [];
+    },
+  ).catch(() => []);
   signal.throwIfAborted();
   return findings;
 }
@@ -107,7 +111,7 @@ export async function checkUserContext(context: UserContext, io: CliIo): Promise
       return { ...about, level: "fault", message };
     }
   };
-  const findings = await Promise.all(machinesOf(context, io.env).map(check));
+  const findings = await Promise.all(loadMachines(context, io.env).map(check));
   const isServed = findings.some(({ level }) => level === "ok");
   return [
     ...checkKeyFile(context, io),

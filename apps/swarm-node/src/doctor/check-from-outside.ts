@@ -1,10 +1,15 @@
 import type { Client, RouteJson } from "@waggle/client";
 import { type Environment, mapLimited } from "@waggle/client/internal";
 import type { Finding } from "@waggle/node/internal";
-import { REACH_AT_ONCE, REACH_PORTS_MAX } from "../limits.ts";
-import { type Obstacle, type Place, placeOf, tryPort } from "../reach/nodes.ts";
+import { REACH_CONCURRENCY, REACH_PORTS_MAX } from "../limits.ts";
+import {
+  type ConnectivityProblem,
+  type ProbeTarget,
+  resolveProbeTarget,
+  tryPort,
+} from "../reach/nodes.ts";
 import { rangesOf } from "../reach/port-ranges.ts";
-import { listRoutes, routePortsOf, visitRoute } from "../reach/routes.ts";
+import { listRoutes, routePortsOf, probeRoute } from "../reach/routes.ts";
 
 /**
  * Tries the published ports of each node, and each name of a route, as a client on this machine. It finds only warnings,
@@ -15,8 +20,10 @@ export async function checkFromOutside(client: Client, env: Environment): Promis
   const routes = [...new Map(paths.map((route) => [route.Host, route])).values()];
   if (routes.length === 0 && published.length === 0) return [];
   const nodes = (await client.nodes.list()).filter(({ Status }) => Status.State === "ready");
-  const places = await mapLimited(nodes, REACH_AT_ONCE, (node) => placeOf(node, env));
-  const checkNode = async (place: Place): Promise<Finding[]> => {
+  const places = await mapLimited(nodes, REACH_CONCURRENCY, (node) =>
+    resolveProbeTarget(node, env),
+  );
+  const checkNode = async (place: ProbeTarget): Promise<Finding[]> => {
     const ofRoutes = new Set(routes.flatMap((route) => routePortsOf(place, route)));
     const own = published.filter(({ nodeId = place.node.ID }) => nodeId === place.node.ID);
     const ports = [...new Set([...ofRoutes, ...own.map(({ port }) => port)])].slice(
@@ -30,7 +37,7 @@ export async function checkFromOutside(client: Client, env: Environment): Promis
     return [{ level: "ok", check: "outside-port", subject, message: `TCP ${ports.join(", ")}` }];
   };
   const checkName = async (route: RouteJson): Promise<Finding[]> => {
-    const { answers, obstacles } = await visitRoute(route, places);
+    const { answers, obstacles } = await probeRoute(route, places);
     const subject = `this machine -> ${route.Host}`;
     if (!answers || obstacles.length > 0) return warningsOf(subject, obstacles);
     const message =
@@ -38,14 +45,14 @@ export async function checkFromOutside(client: Client, env: Environment): Promis
     return [{ level: "ok", check: "outside-name", subject, message }];
   };
   const [ofNodes, ofNames] = await Promise.all([
-    mapLimited(places, REACH_AT_ONCE, checkNode),
-    mapLimited(routes, REACH_AT_ONCE, checkName),
+    mapLimited(places, REACH_CONCURRENCY, checkNode),
+    mapLimited(routes, REACH_CONCURRENCY, checkName),
   ]);
   const known = new Set(ofNodes.flat().map(({ message }) => message));
   return [...ofNodes.flat(), ...ofNames.flat().filter(({ message }) => !known.has(message))];
 }
 
-function warningsOf(subject: string, obstacles: readonly Obstacle[]): Finding[] {
+function warningsOf(subject: string, obstacles: readonly ConnectivityProblem[]): Finding[] {
   const distinct = new Map(obstacles.map((obstacle) => [obstacle.message, obstacle]));
   return Array.from(distinct.values(), (obstacle) => ({ level: "warning", subject, ...obstacle }));
 }
@@ -53,7 +60,7 @@ function warningsOf(subject: string, obstacles: readonly Obstacle[]): Finding[] 
 /** The TCP ports that running tasks serve on all addresses; of a range, the first. Only those in the mode `host` have a `nodeId`. */
 async function listPorts(client: Client): Promise<{ port: number; nodeId?: string | undefined }[]> {
   const services = (await client.services.list()).filter(({ Endpoint }) => Endpoint.Ports?.length);
-  const found = await mapLimited(services, REACH_AT_ONCE, async ({ ID: service, Endpoint }) => {
+  const found = await mapLimited(services, REACH_CONCURRENCY, async ({ ID: service, Endpoint }) => {
     const tasks = await client.tasks.list({ filters: { service, "desired-state": "running" } });
     const running = tasks.filter(({ Status }) => Status.State === "running");
     return rangesOf(Endpoint.Ports ?? []).flatMap(

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { writeWhole } from "@waggle/client/internal";
+import { writeFileAtomically } from "@waggle/client/internal";
 import { codeOf, refusal } from "../errors.ts";
 
 /** Writes to standard output, or to a new file that gets its name only when it is complete and on disk. */
@@ -14,7 +14,9 @@ export async function saveArchive(archive: AsyncIterable<Uint8Array>, file = "-"
   }
   if (existsSync(file))
     throw refusal(`${file} exists already. Choose another name. Nothing changed.`);
-  await writeWhole(file, (partial) => writeFile(partial, archive, { flag: "wx", mode: 0o600 }));
+  await writeFileAtomically(file, (partial) =>
+    writeFile(partial, archive, { flag: "wx", mode: 0o600 }),
+  );
 }
 
 /** The bytes of a file, or of standard input. */

@@ -8,7 +8,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { type Client, isClientError } from "@waggle/client";
-import { archiveEntryOf, archiveOf, listFolder } from "@waggle/deploy/internal";
+import { archiveEntryOf, streamArchive, listFolder } from "@waggle/deploy/internal";
 import { codeOf, refusal } from "../errors.ts";
 import { COPY_TIMEOUT_MS } from "../limits.ts";
 
@@ -127,5 +127,5 @@ export async function upload(
   const entries = [{ name: "", path: source, stats }, ...children]
     .map((entry) => ({ ...entry, name: posix.join(name, entry.name) }))
     .filter((entry) => entry.name !== ".");
-  await put(isFolder ? path : posix.dirname(path), archiveOf(entries.map(archiveEntryOf)));
+  await put(isFolder ? path : posix.dirname(path), streamArchive(entries.map(archiveEntryOf)));
 }

@@ -87,8 +87,11 @@ function renderHistoryForTerminal(
     commitText(revision.Source),
   ];
   const [heading = ""] = renderTable(head, revisions.map(cellsOf), options).split("\n");
-  const room = isWhole ? Infinity : TABLE_COLUMNS - heading.indexOf("MESSAGE");
-  const rows = revisions.map((each) => [...cellsOf(each), clip(each.Source?.Message ?? "", room)]);
+  const availableWidth = isWhole ? Infinity : TABLE_COLUMNS - heading.indexOf("MESSAGE");
+  const rows = revisions.map((each) => [
+    ...cellsOf(each),
+    clip(each.Source?.Message ?? "", availableWidth),
+  ]);
   const notes = revisions
     .flatMap(notesOf)
     .flatMap((note) =>

@@ -63,10 +63,10 @@ function cellRendererFor(options: TableOptions): typeof shortCell {
 }
 
 function withLastCell(start: string, last: string, columns: number): string[] {
-  const room = columns - widthOf(start);
-  if (last === "" || widthOf(last) <= room) return [start + last];
-  const parts = wrap(last, room);
-  if (room >= WRAP_WIDTH_MIN && parts.every((part) => widthOf(part) <= room))
+  const availableWidth = columns - widthOf(start);
+  if (last === "" || widthOf(last) <= availableWidth) return [start + last];
+  const parts = wrap(last, availableWidth);
+  if (availableWidth >= WRAP_WIDTH_MIN && parts.every((part) => widthOf(part) <= availableWidth))
     return parts.map((part, at) => (at === 0 ? start : " ".repeat(widthOf(start))) + part);
   return [start, ...wrap(last, columns - INDENT.length).map((part) => INDENT + part)];
 }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { createClient, type SwarmInfoJson } from "@waggle/client";
-import { quote, waitFor, writeWhole } from "@waggle/client/internal";
+import { quote, waitFor, writeFileAtomically } from "@waggle/client/internal";
 import { type SetupRequest, type SetupResult, wasRemoved } from "@waggle/machines";
 import {
   findEngine,
@@ -12,7 +12,7 @@ import {
 import { connectFailure, isRoot, systemDisk } from "@waggle/node/internal";
 import { checkEngineView } from "../doctor/machine/confined-engine.ts";
 import { initBesideDocker, LISTEN_BESIDE_DOCKER } from "../doctor/machine/docker-swarm.ts";
-import { askSocket, dockerSwarmPortOf } from "../doctor/machine/subject.ts";
+import { querySocket, dockerSwarmPortOf } from "../doctor/machine/local-node-facts.ts";
 import { refusal } from "../errors.ts";
 import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { MACHINE_RELEASES_KEPT } from "../limits.ts";
@@ -54,7 +54,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   if (!isRunning) await checkNode(request, io);
   // The launcher is written last, so that the next run knows whether this one got as far.
   await mkdir(dirname(launcher), { recursive: true });
-  await writeWhole(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
+  await writeFileAtomically(launcher, (path) => writeFile(path, script, { mode: 0o755 }));
   await systemDisk.sync(dirname(launcher));
   await removeOldReleases(release);
   const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
@@ -80,7 +80,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
           ? " For plain `docker`: sudo swarm-node systemd install --take-docker-socket"
           : ""),
     );
-  const port = dockerSwarmPortOf(await askSocket(engine));
+  const port = dockerSwarmPortOf(await querySocket(engine));
   if (port === undefined) return result;
   return {
     ...result,

@@ -3,17 +3,17 @@ import { isIPv4 } from "node:net";
 import type { NodeJson } from "@waggle/client";
 import { type Environment, isPublicAddress } from "@waggle/client/internal";
 import { Ssh, sshAddressOf } from "@waggle/client/internal/machines";
-import { askName, askPort, type Failure } from "./ask.ts";
+import { lookUpHost, probeTcpPort, type ProbeFailure } from "./probes.ts";
 
 /** A node, with the address at which the user's machine reaches it. */
-export interface Place {
+export interface ProbeTarget {
   readonly node: NodeJson;
   readonly name: string;
   readonly address: string;
 }
 
 /** A connectivity problem that other clients probably have too. */
-export interface Obstacle {
+export interface ConnectivityProblem {
   /** For the findings of `doctor`. */
   readonly check: "outside-port" | "outside-name" | "outside-certificate";
   readonly message: string;
@@ -21,31 +21,31 @@ export interface Obstacle {
 }
 
 /** Finds the address to probe. Nodes that use a private network among themselves serve their clients at the public address that ssh dials. */
-export async function placeOf(node: NodeJson, env: Environment): Promise<Place> {
+export async function resolveProbeTarget(node: NodeJson, env: Environment): Promise<ProbeTarget> {
   const { Addr: own = "localhost" } = node.Status;
   const ssh = isPublicAddress(own) ? undefined : sshAddressOf(node);
   const dialed = ssh && (await new Ssh(ssh, env).hostName().catch(() => undefined));
-  const found = dialed === undefined ? [] : await askName(dialed);
+  const found = dialed === undefined ? [] : await lookUpHost(dialed);
   const outer = [found].flat().find((address) => isIPv4(address) && isPublicAddress(address));
   return { node, name: node.Description.Hostname ?? node.ID, address: outer ?? own };
 }
 
 /** @param isOfRoutes - Whether `machine add` opens this port. */
 export async function tryPort(
-  place: Place,
+  place: ProbeTarget,
   port: number,
   isOfRoutes = false,
-): Promise<Obstacle | undefined> {
-  const failure = await askPort(place.address, port);
+): Promise<ConnectivityProblem | undefined> {
+  const failure = await probeTcpPort(place.address, port);
   return failure && closedPort(place, port, failure, isOfRoutes);
 }
 
 export function closedPort(
-  { node, name, address }: Place,
+  { node, name, address }: ProbeTarget,
   port: number,
-  { code }: Failure,
+  { code }: ProbeFailure,
   isOfRoutes: boolean,
-): Obstacle {
+): ConnectivityProblem {
   const check = "outside-port";
   const subject = `port ${port} of ${name} (${address})`;
   const ssh = isOfRoutes ? sshAddressOf(node) : undefined;

@@ -3,15 +3,22 @@ import { isIPv6 } from "node:net";
 import type { Client, RouteJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { REACH_NODES_MAX } from "../limits.ts";
-import { askName, askSite, type Failure, isFailure, portOfUrl, type SiteAnswer } from "./ask.ts";
-import { closedPort, type Obstacle, type Place, tryPort } from "./nodes.ts";
+import {
+  lookUpHost,
+  probeRelay,
+  type ProbeFailure,
+  isFailure,
+  portOfUrl,
+  type RelayProbeResult,
+} from "./probes.ts";
+import { closedPort, type ConnectivityProblem, type ProbeTarget, tryPort } from "./nodes.ts";
 
-export interface Visit {
+export interface RouteProbeResult {
   /** Whether the swarm has answered at the route's name. */
   readonly answers: boolean;
   /** The address at which it has answered. */
   readonly address?: string | undefined;
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly ConnectivityProblem[];
 }
 
 /** The error codes for connecting to an IPv6 address from a machine without IPv6. */
@@ -26,7 +33,10 @@ export function listRoutes({ routes }: Client): Promise<RouteJson[]> {
 }
 
 /** The ports on which a node serves a route. Plain HTTP counts for all routes: it has the redirect, and the challenges of ACME. */
-export function routePortsOf({ node }: Place, { URL: url, Certificate }: RouteJson): number[] {
+export function routePortsOf(
+  { node }: ProbeTarget,
+  { URL: url, Certificate }: RouteJson,
+): number[] {
   const ports = node.Description.WagglePorts;
   if (ports === undefined) return [portOfUrl(new URL(url))];
   if (ports.Routes === undefined) return [];
@@ -35,12 +45,15 @@ export function routePortsOf({ node }: Place, { URL: url, Certificate }: RouteJs
 }
 
 /** @param places - Some or all nodes. */
-export async function visitRoute(route: RouteJson, places: readonly Place[]): Promise<Visit> {
+export async function probeRoute(
+  route: RouteJson,
+  places: readonly ProbeTarget[],
+): Promise<RouteProbeResult> {
   const url = new URL(route.URL);
   const servers = places.filter((place) => routePortsOf(place, route).length > 0);
   const shown = [...new Set(servers.map(({ address }) => address))].slice(0, REACH_NODES_MAX);
   const fix = `point its DNS records to ${shown.join(" or ")}, or to a load balancer in front of the nodes`;
-  const found = await addressesOf(route.Host);
+  const found = await resolveRouteHost(route.Host);
   if (typeof found === "string" || found.length === 0) {
     const message =
       found === "ENOTFOUND"
@@ -54,7 +67,7 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
       obstacles: [...ofName, ...(await tryRoutePorts(route, servers.slice(0, 1)))],
     };
   }
-  const placeAt = (address: string): Place | undefined =>
+  const placeAt = (address: string): ProbeTarget | undefined =>
     servers.find((place) => [place.address, place.node.Status.Addr].includes(address));
   const addresses = found.slice(0, REACH_NODES_MAX);
   const { Source: source, IsAwaited: isAwaited, Problem: problem } = route.Certificate ?? {};
@@ -62,7 +75,7 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
     source === "acme" || isAwaited === true || (source !== "own" && problem !== undefined);
   const [results, closed] = await Promise.all([
     Promise.all(
-      addresses.map(async (address) => ({ address, result: await askSite(address, url) })),
+      addresses.map(async (address) => ({ address, result: await probeRelay(address, url) })),
     ),
     tryRoutePorts(route, usesAcme ? addresses.flatMap((address) => placeAt(address) ?? []) : []),
   ]);
@@ -85,12 +98,15 @@ export async function visitRoute(route: RouteJson, places: readonly Place[]): Pr
 }
 
 /** Resolves a host name. Returns no addresses for a wildcard, whose names are unknown. Browsers resolve `localhost` names themselves. */
-async function addressesOf(host: string): Promise<string[] | string> {
+async function resolveRouteHost(host: string): Promise<string[] | string> {
   if (host.startsWith("*")) return [];
-  return /(?:^|\.)localhost$/.test(host) ? ["127.0.0.1"] : askName(host);
+  return /(?:^|\.)localhost$/.test(host) ? ["127.0.0.1"] : lookUpHost(host);
 }
 
-async function tryRoutePorts(route: RouteJson, places: readonly Place[]): Promise<Obstacle[]> {
+async function tryRoutePorts(
+  route: RouteJson,
+  places: readonly ProbeTarget[],
+): Promise<ConnectivityProblem[]> {
   const tries = places.flatMap((place) =>
     routePortsOf(place, route).map((port) => tryPort(place, port, true)),
   );
@@ -101,16 +117,16 @@ async function tryRoutePorts(route: RouteJson, places: readonly Place[]): Promis
 interface Target {
   readonly address: string;
   /** The node with this address, if known. The address may belong to a load balancer instead. */
-  readonly place: Place | undefined;
+  readonly place: ProbeTarget | undefined;
   /** The advice for a wrong DNS record. */
   readonly fix: string;
 }
 
 function judge(
   route: RouteJson,
-  result: SiteAnswer | Failure,
+  result: RelayProbeResult | ProbeFailure,
   { address, place, fix }: Target,
-): Obstacle | undefined {
+): ConnectivityProblem | undefined {
   const port = portOfUrl(new URL(route.URL));
   const leads = `the DNS record of ${route.Host} leads to ${address}`;
   if (!isFailure(result)) {
@@ -127,7 +143,7 @@ function judge(
 function judgeCertificate(
   { Host: host, Certificate: certificate }: RouteJson,
   distrust: string | undefined,
-): Obstacle | undefined {
+): ConnectivityProblem | undefined {
   if (distrust === undefined) return undefined;
   const message = `this machine does not accept the certificate of ${host} (${distrust})`;
   const isAsWanted = certificate?.Problem === undefined && certificate?.IsAwaited !== true;

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { writeWhole } from "@waggle/client/internal";
+import { writeFileAtomically } from "@waggle/client/internal";
 import { isRoot, systemDisk } from "@waggle/node/internal";
 import { codeOf, messageOf, refusal, unavailable } from "../errors.ts";
 import type { CliIo } from "../io/cli-io.ts";
@@ -34,7 +34,7 @@ export async function installUnit(
   const isChanged = existing !== content;
   if (isChanged) {
     await mkdir(dirname(file), { recursive: true });
-    await writeWhole(file, (partial) => writeFile(partial, content));
+    await writeFileAtomically(file, (partial) => writeFile(partial, content));
     await systemctl(target, "daemon-reload");
   }
   await systemctl(target, "enable", UNIT);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ClientError, type NodeJson, type PinnedVolumeJson } from "@waggle/client";
 import {
-  type Asking,
+  type PromptContext,
   confirmCopyRemoval,
   confirmNodeRemoval,
   confirmReplacingImport,
@@ -38,7 +38,7 @@ const VOLUMES: PinnedVolumeJson[] = [
   { ...onA, Name: "db.1:/srv", Copies: [] },
 ];
 
-type Command = (asking: Asking) => Promise<unknown>;
+type Command = (asking: PromptContext) => Promise<unknown>;
 
 /** Resolves to the copies that the command has named. `answer` is absent without a terminal. */
 async function named(
@@ -104,7 +104,7 @@ test("a command that deletes nothing does not ask", async () => {
 });
 
 test("node rm --force does not take a failed listing for a node without data", async () => {
-  const failingWith = (status: number) => (asking: Asking) => {
+  const failingWith = (status: number) => (asking: PromptContext) => {
     const list = () => Promise.reject(new ClientError("refused", "no listing", { status }));
     return confirmNodeRemoval({ ...asking, client: { ...asking.client, volumes: { list } } }, "a");
   };

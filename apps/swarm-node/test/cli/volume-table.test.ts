@@ -1,6 +1,6 @@
 import type { PinnedVolumeJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import { newerDataWarnings, releaseText } from "../../src/cli/commands/volume-newer.ts";
+import { newerDataWarnings, releaseText } from "../../src/cli/commands/volume-warnings.ts";
 import { renderVolumes } from "../../src/cli/commands/volume-table.ts";
 import { sizeText } from "../../src/io/output.ts";
 

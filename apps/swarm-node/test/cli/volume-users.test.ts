@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ServiceJson, WaitingTaskJson } from "@waggle/client";
-import { idleUsersText, untilUsersRun } from "../../src/cli/commands/volume-tasks.ts";
+import { describeIdleServices, waitForVolumeTasks } from "../../src/cli/commands/volume-tasks.ts";
 
 /** Resolves to the virtual time that the command has waited. */
 async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<number> {
@@ -10,7 +10,7 @@ async function waitWith(waitingAt: (ms: number) => WaitingTaskJson[]): Promise<n
       { Name: "data", Services: ["db"], FormerNodes: [], Waiting: waitingAt(nowMs) },
     ]);
   const io = { err: () => undefined, signal: new AbortController().signal };
-  await untilUsersRun({ volumes: { list } }, ["data"], io, (ms) =>
+  await waitForVolumeTasks({ volumes: { list } }, ["data"], io, (ms) =>
     Promise.resolve(void (nowMs += ms)),
   );
   return nowMs;
@@ -48,8 +48,8 @@ test("a move names the services of its volumes that do not run", async () => {
     volumes: { list: () => Promise.resolve([volume]) },
     services: { list: () => Promise.resolve(all) },
   };
-  expect(await idleUsersText(client, ["data"])).toMatch(
+  expect(await describeIdleServices(client, ["data"])).toMatch(
     /^off is scaled to 0.*\nsetup has ended.*\n$/,
   );
-  expect(await idleUsersText(client, ["other"])).toBe("");
+  expect(await describeIdleServices(client, ["other"])).toBe("");
 });

@@ -27,7 +27,11 @@ import {
   checkPort,
 } from "../../src/doctor/machine/network.ts";
 import { checkDockerSwarm, checkEngine, checkPrograms } from "../../src/doctor/machine/software.ts";
-import { askSocket, readSubject, type SocketAnswer } from "../../src/doctor/machine/subject.ts";
+import {
+  querySocket,
+  readLocalNodeFacts,
+  type SocketInfo,
+} from "../../src/doctor/machine/local-node-facts.ts";
 import { checkVersions } from "../../src/doctor/machine/versions.ts";
 import { VERSION } from "../../src/version.ts";
 
@@ -175,11 +179,11 @@ test("finds a locked node of another release, and a damaged identity", async () 
   const socket = join(directory, "docker.sock");
   await serveEngine("0.0.0-old", "1.49", "locked", socket);
   await writeFile(join(directory, "identity.json"), "{");
-  expect((await readSubject(directory, socket)).findings).toMatchObject([
+  expect((await readLocalNodeFacts(directory, socket)).findings).toMatchObject([
     { level: "fault", fix: "swarm-node unlock" },
     { level: "fault", message: expect.stringContaining("identity.json is damaged") as unknown },
   ]);
-  expect(checkVersions((await askSocket(socket)) as SocketAnswer)[0]).toMatchObject({
+  expect(checkVersions((await querySocket(socket)) as SocketInfo)[0]).toMatchObject({
     level: "warning",
   });
 });
@@ -210,7 +214,7 @@ test.each([
     },
   ],
 ])("judges the Node.js of a running node %s a Docker Engine", (_how, version) => {
-  const running = { version } as unknown as SocketAnswer;
+  const running = { version } as unknown as SocketInfo;
   expect(checkVersions(running, Date.parse("2027-01-01"), "24.1.0")).toMatchObject([
     { level: "ok", message: `swarm-node ${VERSION} on Node.js 20.9.0` },
     { level: "warning", message: expect.stringMatching(/^the running node uses/) as unknown },
@@ -227,7 +231,7 @@ test("reports no fault of a port that a locked node may not need", async () => {
   const socket = join(directory, "docker.sock");
   await serveEngine("1", "1.49", "locked", socket);
   const { port } = (await serveEngine("1", "1", "")).address() as AddressInfo;
-  const withoutFile = await readSubject(directory, socket);
+  const withoutFile = await readLocalNodeFacts(directory, socket);
   expect(await checkPort(withoutFile, undefined)).toMatchObject({
     level: "warning",
     fix: "swarm-node doctor --data-dir PATH",
@@ -240,7 +244,7 @@ test("reports no fault of a port that a locked node may not need", async () => {
     locked: "",
   };
   await writeFile(join(directory, "identity.json"), JSON.stringify(identity));
-  const locked = await readSubject(directory, socket);
+  const locked = await readLocalNodeFacts(directory, socket);
   expect(await checkPort(locked, undefined)).toMatchObject({
     level: "warning",
     fix: "swarm-node doctor --listen-addr ADDRESS",

@@ -5,8 +5,8 @@ import { createServer as createHttpsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { RouteJson } from "@waggle/client";
 import { expect, onTestFinished, test } from "vitest";
-import type { Place } from "../../src/reach/nodes.ts";
-import { visitRoute } from "../../src/reach/routes.ts";
+import type { ProbeTarget } from "../../src/reach/nodes.ts";
+import { probeRoute } from "../../src/reach/routes.ts";
 
 const relay: RequestListener = (_, response) => response.end("ok\n");
 const stranger: RequestListener = (_, response) => response.end("<h1>For sale</h1>");
@@ -22,9 +22,13 @@ async function serve(listener: RequestListener, pem?: Buffer): Promise<string> {
 }
 
 async function visit(url: string, address: string, more: Partial<RouteJson> = {}): Promise<string> {
-  const place = { name: "a", address, node: { Description: {}, Status: {}, Spec: {} } } as Place;
+  const place = {
+    name: "a",
+    address,
+    node: { Description: {}, Status: {}, Spec: {} },
+  } as ProbeTarget;
   const route = { Host: "shop.localhost", URL: url, ...more } as RouteJson;
-  const { answers, obstacles } = await visitRoute(route, [place]);
+  const { answers, obstacles } = await probeRoute(route, [place]);
   return [answers, ...obstacles.map(({ message, fix }) => `${message}: ${fix}`)].join("\n");
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { messageOf } from "../errors.ts";
 import { readTlsAddress, type TlsAddress } from "./addresses.ts";
 import { ContextError, invalidArgument } from "./errors.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomically } from "./atomic-write.ts";
 
 /** A user's credentials for mutual TLS with the managers, as PEM. */
 export interface Credentials {
@@ -39,7 +39,7 @@ export function readCredentials(folder: string): Credentials {
 export async function writeCredentials(folder: string, credentials: Credentials): Promise<void> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   for (const part of ["authority", "certificate", "key"] as const) {
-    await writeWhole(join(folder, CREDENTIAL_FILES[part]), (partial) =>
+    await writeFileAtomically(join(folder, CREDENTIAL_FILES[part]), (partial) =>
       writeFile(partial, credentials[part], { mode: 0o600 }),
     );
   }

@@ -1,5 +1,5 @@
 import { setMaxListeners } from "node:events";
-import { clientOf, type FullClient } from "../client.ts";
+import { createClientFromConnection, type FullClient } from "../client.ts";
 import { Connection } from "../connection.ts";
 import { messageOf } from "../errors.ts";
 import { onAbort } from "../helpers.ts";
@@ -17,14 +17,14 @@ export function createRemoteClient<M extends Machine>(
   machines: readonly M[],
   timeoutMs?: number,
 ): RemoteClient<M> {
-  const managers = new Managers(machines);
+  const managers = new ManagerDialer(machines);
   const over = (connect: () => Promise<Tunnel>): Connection =>
     new Connection({ connect, keepAlive: true, timeoutMs });
   const http = over(() => managers.connect());
   const direct = new Map<Machine, Connection>(
     machines.map((machine) => [machine, over(() => managers.connectTo(machine))]),
   );
-  const client = clientOf(
+  const client = createClientFromConnection(
     http,
     (socket) => (socket instanceof Tunnel ? direct.get(socket.machine) : undefined) ?? http,
   );
@@ -39,7 +39,7 @@ export function createRemoteClient<M extends Machine>(
 }
 
 /** Connects to the same manager until it fails, then switches to another. Uploads and `exec` need several requests to one manager. */
-class Managers {
+class ManagerDialer {
   /** The machines in order of preference: the chosen one first, failed ones last. */
   #order: readonly Machine[];
   /** Resolves when a machine is chosen. */
@@ -47,7 +47,7 @@ class Managers {
   readonly #tunnels = new Set<Tunnel>();
   readonly #closed = new AbortController();
   /** Each connection starts after the one that is {@link SSH_DIALS_AT_ONCE} places before it. */
-  readonly #turns: Promise<unknown>[] = [];
+  readonly #dialQueue: Promise<unknown>[] = [];
 
   constructor(machines: readonly Machine[]) {
     this.#order = machines;
@@ -61,9 +61,9 @@ class Managers {
   }
 
   connect(): Promise<Tunnel> {
-    const before = this.#turns.length < SSH_DIALS_AT_ONCE ? undefined : this.#turns.shift();
+    const before = this.#dialQueue.length < SSH_DIALS_AT_ONCE ? undefined : this.#dialQueue.shift();
     const tunnel = Promise.resolve(before).then(() => this.#connect());
-    this.#turns.push(tunnel.catch(() => undefined));
+    this.#dialQueue.push(tunnel.catch(() => undefined));
     return tunnel;
   }
 

@@ -11,22 +11,22 @@ export interface SshProcess {
 }
 
 /** A machine whose ssh may ask the user for a password while `questions` is `now`. */
-type AskingMachine = Machine & { readonly questions: string };
+type PromptingMachine = Machine & { readonly questions: string };
 
 /** A connection through `ssh … swarm-node dial-stdio`, which reports the node's state on standard error. */
 export class SshTunnel extends Tunnel {
-  readonly #ssh: AskingMachine;
+  readonly #ssh: PromptingMachine;
   readonly #child: SshProcess["child"];
 
-  constructor(ssh: AskingMachine, { child, ended }: SshProcess) {
+  constructor(ssh: PromptingMachine, { child, ended }: SshProcess) {
     super(ssh, child.stdout, child.stdin);
     this.#ssh = ssh;
     this.#child = child;
     let isAsked = false;
     this.once("request", () => (isAsked = true));
-    const afterNoise = skipUntilAnswer();
+    const afterNoise = skipUntilResponse();
     child.stdout.on("data", (chunk: Buffer) => {
-      this.heard();
+      this.recordActivity();
       // A node never sends data first, but a shell's startup files may.
       const bytes = isAsked ? afterNoise(chunk) : undefined;
       if (bytes !== undefined && !this.push(bytes)) child.stdout.pause();
@@ -64,7 +64,7 @@ const ANSWER_START = "HTTP/1.1 ";
  * Returns a filter that drops all bytes before the node's first response. The output of a shell's start files can arrive after
  * the node's first report, which comes through another pipe.
  */
-function skipUntilAnswer(): (chunk: Buffer) => Buffer | undefined {
+function skipUntilResponse(): (chunk: Buffer) => Buffer | undefined {
   let tail: Buffer | undefined = Buffer.alloc(0);
   return (chunk) => {
     if (tail === undefined) return chunk;

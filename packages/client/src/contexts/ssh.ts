@@ -26,7 +26,7 @@ const running = new Set<ChildProcessWithoutNullStreams>();
 const killRunning = (): void => running.forEach((child) => child.kill());
 
 /** When ssh may ask for a password, or about an unknown host key. Without a terminal it never does. */
-export type Questions = "now" | "as-last-resort" | "never";
+export type PromptPolicy = "now" | "as-last-resort" | "never";
 
 interface RunOptions {
   readonly input?: Iterable<string | Uint8Array> | undefined;
@@ -38,12 +38,12 @@ interface RunOptions {
 /** The system's `ssh` for one machine. */
 export class Ssh implements Machine {
   readonly address: SshAddress;
-  questions: Questions;
+  questions: PromptPolicy;
   readonly #env: Environment;
   #settings: Promise<string> | undefined;
   #defaults: Promise<string[]> | undefined;
 
-  constructor(address: SshAddress, env: Environment, questions: Questions = "as-last-resort") {
+  constructor(address: SshAddress, env: Environment, questions: PromptPolicy = "as-last-resort") {
     this.address = address;
     this.questions = isatty(0) ? questions : "never";
     this.#env = env;

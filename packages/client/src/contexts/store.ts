@@ -20,7 +20,7 @@ import {
 } from "./credentials.ts";
 import { ContextError, invalidArgument } from "./errors.ts";
 import { CONTEXT_MANAGERS_MAX } from "./limits.ts";
-import { writeWhole } from "./write-whole.ts";
+import { writeFileAtomically } from "./atomic-write.ts";
 
 /** The name that stands for the node of this machine. */
 export const LOCAL = "local";
@@ -70,8 +70,8 @@ export interface Contexts {
 /** The user's configuration folder. `undefined` for a user without a home directory. */
 export function configurationFolder(env: Environment): string | undefined {
   try {
-    const named = variable(env, "XDG_CONFIG_HOME");
-    return join(named ?? join(variable(env, "HOME") ?? homedir(), ".config"), "waggle");
+    const named = readEnvVariable(env, "XDG_CONFIG_HOME");
+    return join(named ?? join(readEnvVariable(env, "HOME") ?? homedir(), ".config"), "waggle");
   } catch {
     return undefined;
   }
@@ -115,8 +115,8 @@ function parseContexts(json: string): Contexts {
  * @throws ContextError `unreadable`
  */
 export function currentContext(env: Environment = process.env): string {
-  const exported = variable(env, CREDENTIALS) === undefined ? undefined : CREDENTIALS;
-  return variable(env, "WAGGLE_CONTEXT") ?? exported ?? readContexts(env).current;
+  const exported = readEnvVariable(env, CREDENTIALS) === undefined ? undefined : CREDENTIALS;
+  return readEnvVariable(env, "WAGGLE_CONTEXT") ?? exported ?? readContexts(env).current;
 }
 
 /** Replaces the stored contexts. After a crash, the file has the old ones or the new ones. */
@@ -125,7 +125,7 @@ export async function writeContexts({ current, all }: Contexts, env: Environment
   const contexts = Object.fromEntries(all.map(({ name, machines }) => [name, urlsOf(machines)]));
   await mkdir(dirname(file), { recursive: true, mode: 0o700 });
   const json = `${JSON.stringify({ current, contexts }, undefined, 2)}\n`;
-  await writeWhole(file, (partial) => writeFile(partial, json, { mode: 0o600 }));
+  await writeFileAtomically(file, (partial) => writeFile(partial, json, { mode: 0o600 }));
 }
 
 /** Adds machines to a context, which is created if necessary, and makes it the current one. */
@@ -189,7 +189,7 @@ export function credentialsFolder(name: string, env: Environment): string {
 }
 
 /** @throws ContextError `unreadable` */
-export function credentialsOf({ name, credentials }: UserContext, env: Environment): Credentials {
+export function loadCredentials({ name, credentials }: UserContext, env: Environment): Credentials {
   return credentials ?? readCredentials(credentialsFolder(name, env));
 }
 
@@ -201,7 +201,7 @@ export function deleteCredentials(name: string, env: Environment): Promise<void>
 export function findContext(name: string, env: Environment): Context | undefined {
   if (name === LOCAL) return undefined;
   if (name.startsWith("ssh://")) return { name, machines: [readSshAddress(name)] };
-  const exported = name === CREDENTIALS ? variable(env, CREDENTIALS) : undefined;
+  const exported = name === CREDENTIALS ? readEnvVariable(env, CREDENTIALS) : undefined;
   if (exported !== undefined) return { name, ...parseExport(exported, CREDENTIALS) };
   // The name is a secret, which the next error would print.
   if (/^WGL(?:INV|CTX)-/.test(name))
@@ -230,6 +230,6 @@ function requireFolder(env: Environment): string {
 }
 
 /** Reads an environment variable. An empty one counts as unset. */
-export function variable(env: Environment, name: string): string | undefined {
+export function readEnvVariable(env: Environment, name: string): string | undefined {
   return env[name] === "" ? undefined : env[name];
 }

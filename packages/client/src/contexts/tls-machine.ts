@@ -17,7 +17,7 @@ export class TlsMachine implements Machine {
   /** The connections that have completed their handshake. */
   readonly #tunnels = new Set<Tunnel>();
   /** Stops polling the state. */
-  #asking: AbortController | undefined;
+  #polling: AbortController | undefined;
   #state: string | undefined;
 
   constructor(address: TlsAddress, credentials: Credentials) {
@@ -31,12 +31,12 @@ export class TlsMachine implements Machine {
     socket.once("secureConnect", () => {
       this.#tunnels.add(tunnel);
       if (this.#state !== undefined) tunnel.report(this.#state);
-      if (this.#asking === undefined) void this.#follow((this.#asking = new AbortController()));
+      if (this.#polling === undefined) void this.#follow((this.#polling = new AbortController()));
     });
     tunnel.once("close", () => {
       if (!this.#tunnels.delete(tunnel) || this.#tunnels.size > 0) return;
-      this.#asking?.abort();
-      [this.#asking, this.#state] = [undefined, undefined];
+      this.#polling?.abort();
+      [this.#polling, this.#state] = [undefined, undefined];
     });
     return tunnel.untilReady(signal);
   }
@@ -57,7 +57,7 @@ export class TlsMachine implements Machine {
       this.#state = state;
       if (state !== undefined) for (const tunnel of this.#tunnels) tunnel.report(state);
       await sleep(STATE_INTERVAL_MS, undefined, { ref: false });
-      if (this.#asking?.signal !== signal) return;
+      if (this.#polling?.signal !== signal) return;
     }
   }
 }
@@ -95,7 +95,7 @@ class TlsTunnel extends Tunnel {
     super(machine, socket, socket);
     this.#socket = socket;
     socket.on("data", (chunk: Buffer) => {
-      this.heard();
+      this.recordActivity();
       if (!this.push(chunk)) socket.pause();
     });
     socket.on("end", () => (this.state === "" ? this.reset("the node hung up") : this.ended()));

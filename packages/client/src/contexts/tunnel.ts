@@ -125,7 +125,7 @@ export abstract class Tunnel extends Duplex {
   protected abstract isHeldUp(): boolean;
 
   /** Call it when data arrives. */
-  protected heard(): void {
+  protected recordActivity(): void {
     this.#silentMs = 0;
   }
 

@@ -2,12 +2,12 @@ import type { FullClient } from "../client.ts";
 import { ClientError, isClientError } from "../errors.ts";
 import { type Environment, onAbort } from "../helpers.ts";
 import { invalidArgument } from "./errors.ts";
-import { followManagers } from "./follow-managers.ts";
+import { syncContextManagers } from "./sync-managers.ts";
 import { createRemoteClient, NoMachineError, type RemoteClient } from "./managers.ts";
-import { type Questions, Ssh } from "./ssh.ts";
+import { type PromptPolicy, Ssh } from "./ssh.ts";
 import {
   type Context,
-  credentialsOf,
+  loadCredentials,
   findContext,
   isUserContext,
   rememberManagers,
@@ -16,10 +16,14 @@ import { TlsMachine } from "./tls-machine.ts";
 import type { Machine } from "./tunnel.ts";
 
 /** @throws ContextError if the key of a user's context cannot be read. */
-export function machinesOf(context: Context, env: Environment, questions?: Questions): Machine[] {
+export function loadMachines(
+  context: Context,
+  env: Environment,
+  questions?: PromptPolicy,
+): Machine[] {
   if (!isUserContext(context))
     return context.machines.map((address) => new Ssh(address, env, questions));
-  const credentials = credentialsOf(context, env);
+  const credentials = loadCredentials(context, env);
   return context.machines.map((address) => new TlsMachine(address, credentials));
 }
 
@@ -55,9 +59,9 @@ export function withManagers<T>(
   context: Context,
   { env, signal }: { readonly env: Environment; readonly signal: AbortSignal },
   use: (client: RemoteClient) => Promise<T>,
-  questions?: Questions,
+  questions?: PromptPolicy,
 ): Promise<T> {
-  return withMachines(machinesOf(context, env, questions), signal, async (client) => {
+  return withMachines(loadMachines(context, env, questions), signal, async (client) => {
     const result = await use(client).finally(async () => {
       const machine = client.machine();
       if (!(machine instanceof TlsMachine) || machine.managers.length === 0) return;
@@ -67,7 +71,7 @@ export function withManagers<T>(
       );
     });
     if (!isUserContext(context))
-      await followManagers(context.name, client, env).catch(() => undefined);
+      await syncContextManagers(context.name, client, env).catch(() => undefined);
     return result;
   });
 }

@@ -4,7 +4,7 @@ import { reasonOfEarlierTaskError } from "../earlier-releases.ts";
 import { endpoints } from "../endpoints/table.ts";
 import { ClientError } from "../errors.ts";
 import { isNotFound } from "../helpers.ts";
-import { outlastOutage } from "../outage.ts";
+import { retryDuringOutage } from "../outage.ts";
 import type { TaskJson } from "../types/objects.ts";
 import type { OneOffCreatedJson } from "../types/one-off.ts";
 import {
@@ -15,7 +15,7 @@ import {
   RENEW_MS,
   REQUEST_TIMEOUT_MS,
 } from "./limits.ts";
-import { ONE_OFF_OUTAGE } from "./outage-rule.ts";
+import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
 
 const BEFORE_START = ["new", "pending", "assigned", "accepted", "preparing", "ready"];
 const WHILE_RUNNING = ["starting", "running"];
@@ -96,7 +96,7 @@ export class OneOffJob {
     const { signal } = this;
     const { clock } = this.#http;
     const query = { filters: encodeFilters({ service: this.#job.ID }) };
-    const [task] = await outlastOutage(ONE_OFF_OUTAGE, { clock, signal }, () =>
+    const [task] = await retryDuringOutage(ONE_OFF_RETRY_POLICY, { clock, signal }, () =>
       this.#http.json<TaskJson[]>("GET", "/tasks", {
         query,
         signal,
@@ -115,7 +115,7 @@ export class OneOffJob {
     try {
       for (;;) {
         await sleep(clock, RENEW_MS, signal);
-        await outlastOutage(ONE_OFF_OUTAGE, { clock, signal }, () =>
+        await retryDuringOutage(ONE_OFF_RETRY_POLICY, { clock, signal }, () =>
           this.#http.call(endpoints.renewOneOff, {
             params: { id: this.#job.ID },
             signal,

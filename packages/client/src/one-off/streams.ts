@@ -4,9 +4,9 @@ import { requestTo } from "../endpoints/endpoint.ts";
 import { endpoints } from "../endpoints/table.ts";
 import { isClientError } from "../errors.ts";
 import { type Output, readFrames } from "../frames.ts";
-import { outlastOutage } from "../outage.ts";
+import { retryDuringOutage } from "../outage.ts";
 import { INPUT_FRAME_BYTES_MAX, REQUEST_TIMEOUT_MS, SILENCE_MS_MAX } from "./limits.ts";
-import { ONE_OFF_OUTAGE } from "./outage-rule.ts";
+import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
 
 const INPUT = 0;
 const RESIZE = 4;
@@ -54,7 +54,7 @@ export class TaskStreams {
 
   async #connect(): Promise<AsyncIterable<Buffer>> {
     const waiting = { clock: this.#http.clock, signal: this.#signal };
-    const { response, chunks } = await outlastOutage(ONE_OFF_OUTAGE, waiting, () =>
+    const { response, chunks } = await retryDuringOutage(ONE_OFF_RETRY_POLICY, waiting, () =>
       this.#http.open(
         ...requestTo(endpoints.attachToTask, {
           params: { id: this.#taskId },

@@ -2,11 +2,11 @@
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
 import { BLOCK_BYTES_MAX, FAST_LINK_BYTES_PER_MS, OUTPUT_CHUNK_BYTES } from "./limits.ts";
-import { QualityChoice } from "./quality-choice.ts";
+import { CompressionTuner } from "./compression-tuner.ts";
 
 const HEAD_BYTES = 4;
 
-export interface Compressing {
+export interface CompressionOptions {
   /** Brotli's qualities, the fastest first. `undefined` stands for no compression. */
   readonly qualities: readonly (number | undefined)[];
   /** Monotonic, in milliseconds. */
@@ -18,9 +18,9 @@ export interface Compressing {
 /** Yields one frame per block. It raises the compression level while the consumer is slow, and lowers it otherwise. */
 export async function* compressForLink(
   blocks: AsyncIterable<Uint8Array>,
-  { qualities, now, run = (work) => work() }: Compressing,
+  { qualities, now, run = (work) => work() }: CompressionOptions,
 ): AsyncGenerator<Buffer> {
-  const choice = new QualityChoice(qualities, now);
+  const choice = new CompressionTuner(qualities, now);
   for await (const block of blocks) {
     const { quality } = choice;
     const small = quality === undefined ? block : await run(() => compress(block, quality));
@@ -46,7 +46,7 @@ function frameOf(bytes: Uint8Array, isCompressed: boolean): Buffer {
 }
 
 /** Decodes one complete frame. @throws RangeError if it is corrupt or too large. */
-export function blockIn(frame: Uint8Array): Buffer {
+export function decodeBlock(frame: Uint8Array): Buffer {
   const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length).subarray(HEAD_BYTES);
   if (frame[HEAD_BYTES - 1] === 0) return bytes;
   try {
@@ -58,7 +58,7 @@ export function blockIn(frame: Uint8Array): Buffer {
 }
 
 /** Decodes a stream of frames into blocks. @throws RangeError */
-export async function* blocksIn(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
+export async function* decodeBlocks(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   let parts: Uint8Array[] = [];
   let [have, need] = [0, HEAD_BYTES];
   for await (const chunk of content) {
@@ -70,7 +70,7 @@ export async function* blocksIn(content: AsyncIterable<Uint8Array>): AsyncGenera
       need = HEAD_BYTES + (rest.length < HEAD_BYTES ? 0 : rest.readUIntBE(0, 3));
       if (need > HEAD_BYTES + BLOCK_BYTES_MAX) throw new RangeError("a block is too large");
       if (rest.length < need) break;
-      yield blockIn(rest.subarray(0, need));
+      yield decodeBlock(rest.subarray(0, need));
       rest = rest.subarray(need);
     }
     [parts, have] = [[rest], rest.length];

@@ -1,25 +1,25 @@
 // A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a position of 6 bytes.
 // It copies from that position of the bases. With the position NEW, its bytes follow.
 import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
-import { keyOf, type PieceIndex, piecesOf } from "./pieces.ts";
+import { keyOf, type PieceIndex, splitIntoPieces } from "./pieces.ts";
 
 const STEP_BYTES = 10;
 const NEW = 2 ** 48 - 1;
 
-interface Step {
+interface DeltaStep {
   readonly position: number;
   length: number;
   readonly parts: Uint8Array[];
 }
 
 /** Encodes `content` as a delta against the base blobs in `index`. */
-export async function* deltaOf(
+export async function* encodeDelta(
   content: AsyncIterable<Uint8Array>,
   index: PieceIndex,
 ): AsyncGenerator<Buffer> {
-  const steps: Step[] = [];
+  const steps: DeltaStep[] = [];
   let covered = 0;
-  for await (const pieces of piecesOf(content)) {
+  for await (const pieces of splitIntoPieces(content)) {
     for (const piece of pieces) {
       const position = index.size === 0 ? NEW : (index.get(keyOf(piece)) ?? NEW);
       let step = steps.at(-1);
@@ -36,11 +36,11 @@ export async function* deltaOf(
   if (steps.length > 0) yield blockOf(steps);
 }
 
-function nextPositionOf({ position, length }: Step): number {
+function nextPositionOf({ position, length }: DeltaStep): number {
   return position === NEW ? NEW : position + length;
 }
 
-function blockOf(steps: readonly Step[]): Buffer {
+function blockOf(steps: readonly DeltaStep[]): Buffer {
   return Buffer.concat(
     steps.flatMap(({ position, length, parts }) => {
       const head = Buffer.alloc(STEP_BYTES);

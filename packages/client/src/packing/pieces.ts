@@ -21,7 +21,9 @@ const CUT_SHIFT = 32 - 13;
 export type PieceIndex = ReadonlyMap<string, number>;
 
 /** Splits a tar archive into pieces, and yields them in batches. Each header is a separate piece, so a new modification time does not change a file's pieces. Large files and non-archive data are split at content-defined boundaries. Pieces share memory with the input chunks. */
-export async function* piecesOf(content: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer[]> {
+export async function* splitIntoPieces(
+  content: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Buffer[]> {
   let rest: Buffer = Buffer.alloc(0);
   let leftInFile = 0;
   const cutUntil = (restBytes: number): Buffer[] => {
@@ -86,7 +88,7 @@ export async function* writeIndex(blobs: Iterable<IndexedBlob>): AsyncGenerator<
   let count = 0;
   for (const { position: start, content } of blobs) {
     let position = start;
-    for await (const pieces of piecesOf(content)) {
+    for await (const pieces of splitIntoPieces(content)) {
       count += pieces.length;
       if (count > INDEX_PIECES_MAX) return;
       const entries = Buffer.alloc(pieces.length * ENTRY_BYTES);

@@ -12,7 +12,7 @@ type Problem = readonly [Path, string];
 export const SECTIONS = ["networks", "volumes", "secrets", "configs", "models"] as const;
 
 /** A service's reference to a top-level entry. */
-export interface Use {
+export interface ResourceReference {
   readonly section: (typeof SECTIONS)[number];
   readonly name: string;
   /** The path of the reference, relative to the service. */
@@ -20,21 +20,21 @@ export interface Use {
 }
 
 /** Lists the top-level entries that a service references. */
-export function usesOf({
+export function resourceReferencesOf({
   networks = {},
   models = {},
   volumes = [],
   secrets = [],
   configs = [],
   build,
-}: Service): Use[] {
-  const byKey = (section: Use["section"], entries: object): Use[] =>
+}: Service): ResourceReference[] {
+  const byKey = (section: ResourceReference["section"], entries: object): ResourceReference[] =>
     Object.keys(entries).map((name) => ({ section, name, path: [section, name] }));
   const bySource = (
-    section: Use["section"],
+    section: ResourceReference["section"],
     items: readonly { source?: string }[],
     ...path: Path
-  ): Use[] =>
+  ): ResourceReference[] =>
     items.map(({ source: name = "" }, index) => ({
       section,
       name,
@@ -133,7 +133,7 @@ function* checkMounts({ tmpfs = [], volumes = [] }: Service): Generator<Problem>
 }
 
 function* checkUses(service: Service, model: ComposeModel): Generator<Problem> {
-  const unknown = usesOf(service).find(
+  const unknown = resourceReferencesOf(service).find(
     ({ section, name }) => !Object.hasOwn(model[section] ?? {}, name),
   );
   if (unknown === undefined) return;

@@ -1,11 +1,11 @@
 // Combines merged, included and extended files into one tree.
 import { dirname } from "node:path";
 import { ComposeError, type Place } from "../errors.ts";
-import { checkDepth, type Reading } from "../reading.ts";
+import { checkDepth, type LoadContext } from "../load-context.ts";
 import { isRemote, resolvePath } from "../shapes/paths.ts";
 import { includes, project } from "../shapes/project.ts";
 import { base as baseShape, service as serviceShape } from "../shapes/service.ts";
-import { expand, merge, type Origin } from "../shapes/shape.ts";
+import { expand, merge, type FileContext } from "../shapes/shape.ts";
 import { suggest } from "../shapes/suggest.ts";
 import {
   childOf,
@@ -20,7 +20,13 @@ import {
 import { interpolate } from "../variables/substitute.ts";
 import { parseYaml } from "../yaml/parse.ts";
 import { withDefaultPaths } from "./default-paths.ts";
-import { findDotEnv, isStoredFile, lookUp, type Sources, withEnvFiles } from "./find.ts";
+import {
+  findDotEnv,
+  isStoredFile,
+  lookUp,
+  type ProjectInputs,
+  withEnvFiles,
+} from "./find-files.ts";
 
 const INCLUDED_KEYS = ["services", "networks", "volumes", "secrets", "configs", "models"];
 
@@ -31,25 +37,25 @@ interface Include {
 }
 
 /** The services that `extends` can name in one file. */
-interface Bases {
+interface BaseServices {
   readonly file: string;
   readonly services: Map<string, Node>;
 }
 
 /** What the services of one project can extend. */
-interface Scope {
-  readonly sources: Sources;
-  readonly files: Map<string, Bases>;
+interface ExtendsScope {
+  readonly sources: ProjectInputs;
+  readonly files: Map<string, BaseServices>;
 }
 
 /** Combines the files of one project. */
-export class Combiner {
+export class ProjectMerger {
   /** The variables that the secrets and configs of included projects name. */
   readonly includedVariables: Map<string, string> = new Map<string, string>();
-  readonly #reading: Reading;
+  readonly #reading: LoadContext;
   readonly #documents = new Map<string, readonly Mapping[]>();
 
-  constructor(reading: Reading) {
+  constructor(reading: LoadContext) {
     this.#reading = reading;
   }
 
@@ -64,11 +70,11 @@ export class Combiner {
 
   /** Merges the files into one tree, or returns undefined if they are empty. `parents` are the files that include them, at `place`. */
   async combine(
-    sources: Sources,
+    sources: ProjectInputs,
     parents: readonly string[] = [],
     place?: Place,
   ): Promise<Node | undefined> {
-    const scope = { sources, files: new Map<string, Bases>() };
+    const scope = { sources, files: new Map<string, BaseServices>() };
     let root: Node | undefined;
     for (const file of sources.files) {
       if (parents.includes(file))
@@ -87,13 +93,13 @@ export class Combiner {
     return root && withDefaultPaths(root, this.#originOf(sources));
   }
 
-  #originOf(sources: Sources): Origin {
+  #originOf(sources: ProjectInputs): FileContext {
     const { directory } = sources;
     return { path: "", reading: this.#reading, directory, lookup: (name) => lookUp(sources, name) };
   }
 
   /** The documents of a file, with their variables replaced and in their long form. */
-  async #expand(file: string, sources: Sources, place: Place | undefined): Promise<Node[]> {
+  async #expand(file: string, sources: ProjectInputs, place: Place | undefined): Promise<Node[]> {
     const origin = this.#originOf(sources);
     this.#reading.countFile(place);
     return (await this.parse(file, place)).map((document) => {
@@ -103,7 +109,11 @@ export class Combiner {
   }
 
   /** Merges a document over the projects that it includes. */
-  async #include(document: Node, sources: Sources, parents: readonly string[]): Promise<Node> {
+  async #include(
+    document: Node,
+    sources: ProjectInputs,
+    parents: readonly string[],
+  ): Promise<Node> {
     const list = childOf(document, "include");
     if (document.kind !== "mapping" || list === undefined) return document;
     let result: Node = withChild(document, "include", undefined);
@@ -144,7 +154,7 @@ export class Combiner {
     }
   }
 
-  async #extendAll(document: Node, file: string, scope: Scope): Promise<Node> {
+  async #extendAll(document: Node, file: string, scope: ExtendsScope): Promise<Node> {
     const services = childOf(document, "services");
     if (document.kind !== "mapping" || services?.kind !== "mapping") return document;
     const bases = { file, services: new Map(services.entries) };
@@ -157,8 +167,8 @@ export class Combiner {
   /** Replaces a service in `bases` by the result of its `extends`, and returns it. */
   async #extend(
     name: string,
-    bases: Bases,
-    scope: Scope,
+    bases: BaseServices,
+    scope: ExtendsScope,
     chain: readonly string[],
   ): Promise<Node | undefined> {
     const service = bases.services.get(name);
@@ -196,7 +206,11 @@ export class Combiner {
     return merged;
   }
 
-  async #readBases(file: string, { sources, files }: Scope, place: Place): Promise<Bases> {
+  async #readBases(
+    file: string,
+    { sources, files }: ExtendsScope,
+    place: Place,
+  ): Promise<BaseServices> {
     const known = files.get(file);
     if (known !== undefined) return known;
     let root: Node | undefined;

@@ -1,5 +1,5 @@
 import { resolvePath } from "../shapes/paths.ts";
-import type { Origin } from "../shapes/shape.ts";
+import type { FileContext } from "../shapes/shape.ts";
 import {
   childOf,
   type Mapping,
@@ -11,7 +11,7 @@ import {
 } from "../tree.ts";
 
 /** Sets the paths that depend on several keys, which are known only after merging. */
-export function withDefaultPaths(root: Node, origin: Origin): Node {
+export function withDefaultPaths(root: Node, origin: FileContext): Node {
   const withContexts = changeEach(root, "services", (service) => {
     const build = childOf(service, "build");
     if (build?.kind !== "mapping" || build.entries.has("context")) return service;

@@ -1,11 +1,11 @@
 import { isComposeError } from "../errors.ts";
 import { nodeFileSystem } from "../file-system.ts";
 import type { LoadOptions } from "../options.ts";
-import { Reading } from "../reading.ts";
+import { LoadContext } from "../load-context.ts";
 import { childOf, type Node, textOf } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
-import { Combiner } from "./combine.ts";
-import { findSources } from "./find.ts";
+import { ProjectMerger } from "./combine.ts";
+import { findSources } from "./find-files.ts";
 import { projectName } from "./load-project.ts";
 
 type Section = "services" | "networks" | "volumes";
@@ -27,8 +27,8 @@ export interface ProjectOutline extends Readonly<
  * @throws ComposeError if a named file is missing or not YAML, or if the project's name cannot be determined.
  */
 export async function findProject(options: LoadOptions): Promise<ProjectOutline | undefined> {
-  const reading = new Reading(options.fileSystem ?? nodeFileSystem);
-  const combiner = new Combiner(reading);
+  const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
+  const combiner = new ProjectMerger(reading);
   const sources = await findSources(options, reading, "optional");
   const { files, env } = sources;
   if (files.length === 0 && !options.name && !env.get("COMPOSE_PROJECT_NAME")) return undefined;

@@ -6,19 +6,19 @@ import type { ComposeModel, Project, Resource } from "../model/project.ts";
 import { secretsInLabels, secretsInRoutes } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
 import type { LoadOptions } from "../options.ts";
-import { Reading } from "../reading.ts";
+import { LoadContext } from "../load-context.ts";
 import { project as projectShape } from "../shapes/project.ts";
 import { beganWithPwd, childOf, locate, type Node, wasRelative } from "../tree.ts";
 import { substitute } from "../variables/substitute.ts";
-import { checkModel, SECTIONS, usesOf } from "./check.ts";
-import { Combiner } from "./combine.ts";
-import { completeService, defined, namedOf, type WrittenService } from "./complete.ts";
-import { findSources, nonEmpty, type Sources } from "./find.ts";
+import { checkModel, SECTIONS, resourceReferencesOf } from "./check.ts";
+import { ProjectMerger } from "./combine.ts";
+import { completeService, defined, namedOf, type ParsedService } from "./complete-service.ts";
+import { findSources, nonEmpty, type ProjectInputs } from "./find-files.ts";
 
 /** A project as parsed, before derived values are added. */
-interface Written extends Omit<ComposeModel, "name" | "services"> {
+interface ParsedProject extends Omit<ComposeModel, "name" | "services"> {
   readonly version?: string;
-  readonly services?: Named<WrittenService>;
+  readonly services?: Named<ParsedService>;
 }
 
 /**
@@ -26,8 +26,8 @@ interface Written extends Omit<ComposeModel, "name" | "services"> {
  * @throws ComposeError
  */
 export async function loadProject(options: LoadOptions): Promise<Project> {
-  const reading = new Reading(options.fileSystem ?? nodeFileSystem);
-  const combiner = new Combiner(reading);
+  const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
+  const combiner = new ProjectMerger(reading);
   const sources = await findSources(options, reading);
   const name = await projectName(options, sources, combiner, reading);
   const env = new Map([...sources.env, ["COMPOSE_PROJECT_NAME", name]]);
@@ -37,7 +37,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
       "invalid",
       `${sources.files.join(" and ")} is empty. A Compose file has \`services\`.`,
     );
-  const { version: _, ...written }: Written = projectShape.read(root, { path: "", reading });
+  const { version: _, ...written }: ParsedProject = projectShape.read(root, { path: "", reading });
 
   // By default the empty profile is active, so `profiles: ["${OFF:-}"]` is a switch.
   const chosen =
@@ -81,14 +81,14 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
 /** The name that the options, the variables, the files or the folder give the project. */
 export async function projectName(
   options: LoadOptions,
-  sources: Sources,
-  combiner: Combiner,
-  reading: Reading,
+  sources: ProjectInputs,
+  combiner: ProjectMerger,
+  reading: LoadContext,
 ): Promise<string> {
   return givenName(options, sources) ?? (await deriveName(sources, combiner, reading));
 }
 
-function givenName(options: LoadOptions, { env }: Sources): string | undefined {
+function givenName(options: LoadOptions, { env }: ProjectInputs): string | undefined {
   const name = [options.name, env.get("COMPOSE_PROJECT_NAME")].find(
     (each) => each !== undefined && each !== "",
   );
@@ -99,9 +99,9 @@ function givenName(options: LoadOptions, { env }: Sources): string | undefined {
 
 /** The last `name` in the files, or that of the folder. It is needed first, because it is a variable too. */
 async function deriveName(
-  { files, directory, env }: Sources,
-  combiner: Combiner,
-  reading: Reading,
+  { files, directory, env }: ProjectInputs,
+  combiner: ProjectMerger,
+  reading: LoadContext,
 ): Promise<string> {
   const nodes: (Node | undefined)[] = [];
   for (const file of files)
@@ -139,7 +139,7 @@ function isActive({ profiles }: Service, active: readonly string[]): boolean {
 function withUsedEntries(model: ComposeModel): ComposeModel {
   const used = new Set(
     Object.values(model.services)
-      .flatMap(usesOf)
+      .flatMap(resourceReferencesOf)
       .map(({ section, name }) => `${section}/${name}`),
   );
   const inRoutes = new Set(Object.values(model.services).flatMap(secretsInRoutes));

@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import type { Notice } from "../errors.ts";
 import { nodeFileSystem } from "../file-system.ts";
 import type { LoadOptions } from "../options.ts";
-import { Reading } from "../reading.ts";
+import { LoadContext } from "../load-context.ts";
 import { readEnvFile } from "../variables/env-file.ts";
-import { shellVariables } from "./find.ts";
+import { shellVariables } from "./find-files.ts";
 
 /** The content of a file of variables. @sealed */
 export interface LoadedVariables {
@@ -20,7 +20,7 @@ export async function loadVariables(
   file: string,
   options: Pick<LoadOptions, "directory" | "env" | "storedEnv" | "fileSystem">,
 ): Promise<LoadedVariables> {
-  const reading = new Reading(options.fileSystem ?? nodeFileSystem);
+  const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
   const shell = shellVariables(options);
   const values = new Map<string, string>();
   await readEnvFile({ path: resolve(options.directory, file), place: undefined }, values, {

@@ -4,7 +4,14 @@ import { list, names, oneOrMore, set, strings } from "./lists.ts";
 import { labels, pairs, struct, variables } from "./mappings.ts";
 import { fileReference } from "./mounts.ts";
 import { context, path } from "./paths.ts";
-import { invalid, keptInModel, nullable, refined, type Shape, withShortForm } from "./shape.ts";
+import {
+  invalid,
+  keepEmptyInModel,
+  nullable,
+  refined,
+  type Shape,
+  withShortForm,
+} from "./shape.ts";
 import { boolean, bytes, string, textFrom } from "./values.ts";
 
 const sshKeys = pairs(nullable(path), (name, item, at) => {
@@ -28,7 +35,7 @@ const attestation = textFrom("a string, true or false", "string", "boolean");
 /** The `build` of a service. */
 export const build: Shape = withShortForm(
   struct({
-    context: keptInModel(context),
+    context: keepEmptyInModel(context),
     dockerfile: string,
     dockerfile_inline: string,
     additional_contexts: contexts,

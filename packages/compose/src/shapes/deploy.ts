@@ -1,14 +1,14 @@
 import { deviceRequests } from "./host.ts";
 import { list, strings } from "./lists.ts";
 import { labels, struct } from "./mappings.ts";
-import { kept, nullable, type Shape } from "./shape.ts";
+import { keepEmpty, nullable, type Shape } from "./shape.ts";
 import { bytesInString, duration, float, integer, oneOf, string } from "./values.ts";
 
 const amount = integer({ min: 0 });
 const pause: Shape = { ...duration, isEmpty: (value) => value === "0s" };
 
 const update = struct({
-  parallelism: kept(amount),
+  parallelism: keepEmpty(amount),
   delay: pause,
   failure_action: string,
   monitor: pause,
@@ -18,7 +18,7 @@ const update = struct({
 
 const genericResource = struct({
   discrete_resource_spec: struct(
-    { kind: kept(string), value: kept(integer({ rounded: true })) },
+    { kind: keepEmpty(string), value: keepEmpty(integer({ rounded: true })) },
     { defaults: { kind: "", value: 0 } },
   ),
 });
@@ -28,7 +28,7 @@ export const deploy: Shape = nullable(
   struct(
     {
       mode: string,
-      replicas: kept(amount),
+      replicas: keepEmpty(amount),
       endpoint_mode: string,
       labels,
       update_config: update,
@@ -45,7 +45,7 @@ export const deploy: Shape = nullable(
       restart_policy: struct({
         condition: string,
         delay: duration,
-        max_attempts: kept(amount),
+        max_attempts: keepEmpty(amount),
         window: duration,
       }),
       placement: struct({

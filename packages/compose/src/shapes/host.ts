@@ -1,8 +1,8 @@
 // The schemas of the host resources that services and builds request.
 import { fieldsOf, listOf, scalarOf } from "../tree.ts";
 import { list, set } from "./lists.ts";
-import { type Fields, labels, named, struct } from "./mappings.ts";
-import { below, invalid, merge, refined, type Shape, withShortForm } from "./shape.ts";
+import { type Fields, labels, mapOf, struct } from "./mappings.ts";
+import { childContext, invalid, merge, refined, type Shape, withShortForm } from "./shape.ts";
 import { bytes, integer, string } from "./values.ts";
 
 const hostLine = refined(string, (text, node, at) => {
@@ -28,7 +28,7 @@ export const extraHosts: Shape = withShortForm(
           ? []
           : [addresses]
       ).map((address) =>
-        scalarOf(`${name}=${string.read(address, below(origin, name))}`, address.place),
+        scalarOf(`${name}=${string.read(address, childContext(origin, name))}`, address.place),
       ),
     );
     return listOf(lines, node.place);
@@ -39,7 +39,7 @@ const limit = integer();
 const softAndHard = struct({ soft: limit, hard: limit }, { required: ["soft", "hard"] });
 
 /** Limits of processes. */
-export const ulimits: Shape = named({
+export const ulimits: Shape = mapOf({
   merge: (base, over) => merge(softAndHard, base, over),
   read: (node, at) =>
     node.kind === "mapping" ? softAndHard.read(node, at) : limit.read(node, at) || {},

@@ -1,6 +1,6 @@
 import { isScalar, listOf, type Node } from "../tree.ts";
 import {
-  below,
+  childContext,
   expandChild,
   expected,
   invalid,
@@ -38,7 +38,7 @@ export function list<T>(item: Shape<T>, keyOf?: KeyOf): Shape<T[]> {
     },
     read(node, at) {
       if (node.kind !== "list") throw expected("a list", node, at);
-      return node.items.map((each, index) => item.read(each, below(at, index)));
+      return node.items.map((each, index) => item.read(each, childContext(at, index)));
     },
     isEmpty: (value) => Array.isArray(value) && value.length === 0,
     print: (items, format) =>

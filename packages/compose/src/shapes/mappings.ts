@@ -3,15 +3,15 @@ import { mappingOf, mapValues, type Node, scalarOf } from "../tree.ts";
 import { SPECIAL_SPACE } from "../yaml/parse.ts";
 import { findRepeated, list } from "./lists.ts";
 import {
-  type At,
-  below,
+  type ValueContext,
+  childContext,
   expandChild,
   expected,
   invalid,
   later,
   merge,
   nullable,
-  type Origin,
+  type FileContext,
   replaced,
   type Shape,
   withShortForm,
@@ -73,7 +73,7 @@ export function struct(
       const fields: Fields = {};
       node.entries.forEach((child, key) => {
         const shape = shapes.get(key) ?? extension;
-        const value = shape.read(child, below(at, key));
+        const value = shape.read(child, childContext(at, key));
         if (value !== undefined && shape.isEmpty?.(value) !== true) fields[key] = value;
       });
       const missing = required.find((key) => !node.entries.has(key));
@@ -101,7 +101,7 @@ export function struct(
 function unknownKey(
   key: string,
   { place }: Node,
-  { path }: At,
+  { path }: ValueContext,
   known: Iterable<string>,
 ): ComposeError {
   if (/^[^\S ]/.test(key)) return new ComposeError("syntax", SPECIAL_SPACE, place);
@@ -111,13 +111,13 @@ function unknownKey(
 }
 
 /** A mapping whose keys the author chooses. */
-export function named<T>(value: Shape<T>): Shape<Fields<T>> {
+export function mapOf<T>(value: Shape<T>): Shape<Fields<T>> {
   return {
     ...keyByKey(() => value),
     read(node, at) {
       if (node.kind !== "mapping") throw expected("a mapping", node, at);
       return Object.fromEntries(
-        [...node.entries].map(([key, child]) => [key, value.read(child, below(at, key))]),
+        [...node.entries].map(([key, child]) => [key, value.read(child, childContext(at, key))]),
       );
     },
     isEmpty: (fields) => Object.keys(fields as Fields).length === 0,
@@ -131,17 +131,20 @@ export function named<T>(value: Shape<T>): Shape<Fields<T>> {
   };
 }
 
-/** Like `named`. A list of names stands for a mapping in which each has the value `short`. */
-export function namedOrListed<T>(
+/** Like `mapOf`. A list of names stands for a mapping in which each has the value `short`. */
+export function mapOrNameList<T>(
   value: Shape<T>,
   short: (item: Node) => Node = ({ place }) => scalarOf(null, place),
 ): Shape<Fields<T>> {
-  return withShortForm(named(value), (node, origin) => {
+  return withShortForm(mapOf(value), (node, origin) => {
     if (node.kind !== "list") return undefined;
     const repeated = findRepeated(node);
     if (repeated !== undefined) throw invalid(repeated, origin, "has this name twice. Remove one.");
     return mappingOf(
-      node.items.map((item, index) => [string.read(item, below(origin, index)), short(item)]),
+      node.items.map((item, index) => [
+        string.read(item, childContext(origin, index)),
+        short(item),
+      ]),
       node.place,
     );
   });
@@ -150,12 +153,12 @@ export function namedOrListed<T>(
 /** A mapping, or a list of `NAME=value`. `bare` gives the value of an item that is only a name. */
 export function pairs<T>(
   value: Shape<T>,
-  bare: (name: string, item: Node, origin: Origin) => string | null = () => null,
+  bare: (name: string, item: Node, origin: FileContext) => string | null = () => null,
 ): Shape<Fields<T>> {
-  return withShortForm(named(replaced(value)), (node, origin) => {
+  return withShortForm(mapOf(replaced(value)), (node, origin) => {
     if (node.kind !== "list") return undefined;
     const entries = node.items.map((item, index): [string, Node] => {
-      const at = below(origin, index);
+      const at = childContext(origin, index);
       if (item.kind === "mapping")
         throw invalid(item, at, 'must be NAME=value. If it contains ": ", put it in quotes.');
       const text = string.read(item, at);

@@ -4,7 +4,7 @@ import { childOf, fieldsOf, type Node, type Scalar, scalarOf, textOf, withChild 
 import { list } from "./lists.ts";
 import { labels, struct } from "./mappings.ts";
 import { path } from "./paths.ts";
-import { type At, expand, invalid, refined, type Shape, withShortForm } from "./shape.ts";
+import { type ValueContext, expand, invalid, refined, type Shape, withShortForm } from "./shape.ts";
 import { boolean, bytes, fileMode, oneOf, string, unquotedInteger } from "./values.ts";
 
 const PROPAGATION = /^r?(?:private|shared|slave)$/;
@@ -45,7 +45,7 @@ export const mounts: Shape = list(
 );
 
 /** Reads `[SOURCE:]TARGET[:OPTIONS]`. The colon after a single letter is that of a drive of Windows. */
-function parseMount(node: Scalar, at: At): Node {
+function parseMount(node: Scalar, at: ValueContext): Node {
   const { text, place, beganWithPwd } = node;
   if (text.length === 1 || text.length === 2)
     return fieldsOf({ type: "volume", target: text }, place);

@@ -1,12 +1,12 @@
 import { isAbsolute, join, resolve, win32 } from "node:path";
 import { scalarOf } from "../tree.ts";
-import { type Origin, type Shape, withShortForm } from "./shape.ts";
+import { type FileContext, type Shape, withShortForm } from "./shape.ts";
 import { string } from "./values.ts";
 
 /** Makes a path absolute. One that is absolute here or on Windows stays as it is written, since it may be meant for another machine. */
 export function resolvePath(
   path: string,
-  { directory, lookup }: Pick<Origin, "directory" | "lookup">,
+  { directory, lookup }: Pick<FileContext, "directory" | "lookup">,
 ): string {
   const home = path.startsWith("~") ? (lookup("HOME") ?? lookup("USERPROFILE")) : undefined;
   if (home !== undefined) return resolve(directory, join(home, path.slice(1)));

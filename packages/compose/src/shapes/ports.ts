@@ -2,7 +2,14 @@ import { isIP } from "node:net";
 import { childOf, fieldsOf, isScalar, listOf, type Node, type Scalar, textOf } from "../tree.ts";
 import { list } from "./lists.ts";
 import { struct } from "./mappings.ts";
-import { type At, below, invalid, refined, type Shape, withShortForm } from "./shape.ts";
+import {
+  type ValueContext,
+  childContext,
+  invalid,
+  refined,
+  type Shape,
+  withShortForm,
+} from "./shape.ts";
 import { integer, string, stringOrNumber } from "./values.ts";
 
 /** The number of values in a long-form port: a mapping, and five keys with their values. */
@@ -42,13 +49,13 @@ function keyOf(item: Node): string {
 export const ports: Shape = withShortForm(list(port, keyOf), (node, origin) => {
   if (node.kind !== "list") return undefined;
   const items = node.items.flatMap((item, index) =>
-    isScalar(item) && item.kind !== "null" ? parsePorts(item, below(origin, index)) : item,
+    isScalar(item) && item.kind !== "null" ? parsePorts(item, childContext(origin, index)) : item,
   );
   return listOf(items, node.place);
 });
 
 /** Reads `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, in which ports may be ranges. */
-function parsePorts(node: Scalar, at: At): Node[] {
+function parsePorts(node: Scalar, at: ValueContext): Node[] {
   const refuse = (reason: string): Error => invalid(node, at, `is "${node.text}", but ${reason}.`);
   const parts = node.text.split(":");
   const [, targetText = "", protocolText = ""] = /^([^/]*)\/?(.*)$/s.exec(parts.pop() ?? "") ?? [];

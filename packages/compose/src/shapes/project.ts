@@ -1,13 +1,13 @@
 import { childOf, fieldsOf, listOf, type Node, scalarOf, textOf, withChild } from "../tree.ts";
 import { list, oneOrMore, strings } from "./lists.ts";
-import { type Fields, labels, named, struct } from "./mappings.ts";
+import { type Fields, labels, mapOf, struct } from "./mappings.ts";
 import { optionalPath, path } from "./paths.ts";
 import { service } from "./service.ts";
 import {
-  below,
+  childContext,
   invalid,
-  kept,
-  keptInModel,
+  keepEmpty,
+  keepEmptyInModel,
   later,
   merge,
   refined,
@@ -16,19 +16,19 @@ import {
 } from "./shape.ts";
 import { boolean, integer, string, stringOrNumber } from "./values.ts";
 
-const driver = { driver: string, driver_opts: named(stringOrNumber) };
+const driver = { driver: string, driver_opts: mapOf(stringOrNumber) };
 
 /** The schema of a top-level resource, which has a name outside of the project. It may be null, and may have the old form `external: { name }`. */
 function resource(table: Fields<Shape>, defaults: Fields = {}): Shape<Fields> {
   const shape = struct(
-    { name: keptInModel(string), external: boolean, labels, ...table },
+    { name: keepEmptyInModel(string), external: boolean, labels, ...table },
     { defaults },
   );
   return withShortForm(shape, (node, origin) => {
     if (node.kind === "null") return fieldsOf({}, node.place);
     const external = childOf(node, "external");
     if (node.kind !== "mapping" || external?.kind !== "mapping") return undefined;
-    const { name } = struct({ name: string }).read(external, below(origin, "external"));
+    const { name } = struct({ name: string }).read(external, childContext(origin, "external"));
     const modern = withChild(node, "external", scalarOf("true", external.place));
     if (name === undefined) return modern;
     if ((textOf(node, "name") ?? name) !== name)
@@ -49,7 +49,7 @@ const pool = struct({
   subnet: string,
   ip_range: string,
   gateway: string,
-  aux_addresses: named(string),
+  aux_addresses: mapOf(string),
 });
 
 /** The schema of address pools. On merge, the later list of subnets wins, but a subnet in both keeps its other keys. */
@@ -68,11 +68,11 @@ const pools: Shape = {
 const network = resource(
   {
     ...driver,
-    ipam: struct({ driver: string, config: pools, options: named(string) }),
+    ipam: struct({ driver: string, config: pools, options: mapOf(string) }),
     internal: boolean,
     attachable: boolean,
-    enable_ipv4: kept(boolean),
-    enable_ipv6: kept(boolean),
+    enable_ipv4: keepEmpty(boolean),
+    enable_ipv6: keepEmpty(boolean),
   },
   { ipam: {} },
 );
@@ -99,7 +99,7 @@ function fileObject(sources: Fields<Shape>, more: Fields<Shape> = {}): Shape {
 
 /** A top-level mapping. */
 function section(shape: Shape): Shape {
-  return refined(named(shape), (entries, node, at) => {
+  return refined(mapOf(shape), (entries, node, at) => {
     const bad = keysOf(node).find((name) => !/^[\w.-]+$/.test(name));
     if (bad === undefined) return entries;
     throw invalid(
@@ -128,11 +128,11 @@ export const project: Shape<Fields> = struct({
   name: string,
   include: includes,
   services: section(service),
-  networks: named(network),
+  networks: mapOf(network),
   volumes: section(volume),
   secrets: section(fileObject({ file: path, environment: string }, driver)),
   configs: section(fileObject({ file: path, environment: string, content: string })),
-  models: named(
+  models: mapOf(
     struct(
       { name: string, model: string, context_size: integer(), runtime_flags: strings },
       { required: ["model"] },

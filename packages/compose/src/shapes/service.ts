@@ -5,11 +5,19 @@ import { deploy } from "./deploy.ts";
 import { develop, hooks, startHooks } from "./hooks.ts";
 import { blockIo, extraHosts, gpus, ulimits } from "./host.ts";
 import { byName, list, names, oneOrMore, set, strings } from "./lists.ts";
-import { type Fields, labels, named, namedOrListed, struct, variables } from "./mappings.ts";
+import { type Fields, labels, mapOf, mapOrNameList, struct, variables } from "./mappings.ts";
 import { configReferences, devices, mounts, secretReferences } from "./mounts.ts";
 import { context, optionalPath } from "./paths.ts";
 import { ports } from "./ports.ts";
-import { kept, merge, nullable, refined, replaced, type Shape, withShortForm } from "./shape.ts";
+import {
+  keepEmpty,
+  merge,
+  nullable,
+  refined,
+  replaced,
+  type Shape,
+  withShortForm,
+} from "./shape.ts";
 import {
   anyText,
   boolean,
@@ -26,11 +34,11 @@ import {
 
 const rounded = integer({ rounded: true });
 
-const dependsOn = namedOrListed(
+const dependsOn = mapOrNameList(
   struct(
     {
       condition: oneOf("service_started", "service_healthy", "service_completed_successfully"),
-      required: kept(boolean),
+      required: keepEmpty(boolean),
       restart: boolean,
     },
     { required: ["condition"], defaults: { required: true } },
@@ -41,8 +49,8 @@ const dependsOn = namedOrListed(
 const envFile = withShortForm(
   struct(
     {
-      path: kept(optionalPath),
-      required: kept(boolean),
+      path: keepEmpty(optionalPath),
+      required: keepEmpty(boolean),
       format: matching(/^(?:raw|\.env|)$/, '"raw"'),
     },
     { required: ["path"] },
@@ -60,12 +68,12 @@ const healthcheck = struct({
   timeout: duration,
   start_period: duration,
   start_interval: duration,
-  retries: kept(integer({ min: 0, rounded: true })),
+  retries: keepEmpty(integer({ min: 0, rounded: true })),
   disable: boolean,
 });
 
 const logOption = textFrom("a string or a number", "string", "integer", "float", "time", "null");
-const loggingFields = struct({ driver: string, options: named(logOption) });
+const loggingFields = struct({ driver: string, options: mapOf(logOption) });
 
 /** The schema of `logging`. Options are not merged across different drivers. */
 const logging: Shape = {
@@ -80,7 +88,7 @@ const logging: Shape = {
 
 const attachment = struct({
   aliases: names,
-  driver_opts: named(stringOrNumber),
+  driver_opts: mapOf(stringOrNumber),
   gw_priority: rounded,
   interface_name: string,
   ipv4_address: string,
@@ -101,7 +109,7 @@ const pullPolicy = matching(
 
 /** What a service extends. */
 export const base: Shape<Fields> = withShortForm(
-  struct({ service: kept(string), file: kept(context) }, { required: ["service"] }),
+  struct({ service: keepEmpty(string), file: keepEmpty(context) }, { required: ["service"] }),
   (node) => (node.kind === "string" ? fieldsOf({ service: node.text }, node.place) : undefined),
 );
 
@@ -109,7 +117,7 @@ export const base: Shape<Fields> = withShortForm(
 export const service: Shape = struct(
   {
     annotations: labels,
-    attach: kept(boolean),
+    attach: keepEmpty(boolean),
     blkio_config: blockIo,
     build,
     cap_add: names,
@@ -150,7 +158,7 @@ export const service: Shape = struct(
     healthcheck,
     hostname: string,
     image: string,
-    init: kept(boolean),
+    init: keepEmpty(boolean),
     ipc: string,
     isolation: string,
     label_file: oneOrMore(list(optionalPath)),
@@ -162,9 +170,9 @@ export const service: Shape = struct(
     mem_reservation: bytes,
     mem_swappiness: bytes,
     memswap_limit: bytes,
-    models: namedOrListed(nullable(struct({ endpoint_var: string, model_var: string }), null)),
+    models: mapOrNameList(nullable(struct({ endpoint_var: string, model_var: string }), null)),
     network_mode: string,
-    networks: namedOrListed(nullable(attachment, null)),
+    networks: mapOrNameList(nullable(attachment, null)),
     oom_kill_disable: boolean,
     oom_score_adj: integer({ min: -1000, max: 1000 }),
     pid: nullable(string),
@@ -176,7 +184,7 @@ export const service: Shape = struct(
     pre_stop: hooks,
     privileged: boolean,
     profiles: names,
-    provider: struct({ type: string, options: named(providerOption) }, { required: ["type"] }),
+    provider: struct({ type: string, options: mapOf(providerOption) }, { required: ["type"] }),
     pull_policy: refined(pullPolicy, (policy) =>
       policy === "if_not_present" ? "missing" : policy,
     ),
@@ -186,14 +194,14 @@ export const service: Shape = struct(
     read_only: boolean,
     restart: string,
     runtime: string,
-    scale: kept(integer({ min: 0 })),
+    scale: keepEmpty(integer({ min: 0 })),
     secrets: secretReferences,
     security_opt: set(string),
     shm_size: bytes,
     stdin_open: boolean,
     stop_grace_period: duration,
     stop_signal: string,
-    storage_opt: named(stringOrNumber),
+    storage_opt: mapOf(stringOrNumber),
     sysctls: labels,
     tmpfs: oneOrMore(names),
     tty: boolean,

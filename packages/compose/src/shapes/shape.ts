@@ -1,40 +1,40 @@
 // A shape is the schema of one value in the Compose specification. It defines the value's short forms, merging, validation and form in the model.
 import { ComposeError } from "../errors.ts";
-import type { Reading } from "../reading.ts";
+import type { LoadContext } from "../load-context.ts";
 import { type Node, untagged } from "../tree.ts";
 
 /** Where a value is in the project. */
-export interface At {
+export interface ValueContext {
   /** Such as `services.web.ports[0]`. */
   readonly path: string;
-  readonly reading: Reading;
+  readonly reading: LoadContext;
 }
 
 /** The context of one file, against which its values are resolved. */
-export interface Origin extends At {
+export interface FileContext extends ValueContext {
   readonly directory: string;
   readonly lookup: (name: string) => string | undefined;
 }
 
 /** How a model is printed. */
-export type Format = "json" | "yaml";
+export type PrintFormat = "json" | "yaml";
 
 /** The schema of a value. Its processing steps are listed in the order in which they run. */
 export interface Shape<T = unknown> {
   /** For each file: returns the long form, with absolute paths. Leaves a value of the wrong kind to `read`. */
-  readonly expand?: (node: Node, origin: Origin) => Node;
+  readonly expand?: (node: Node, origin: FileContext) => Node;
   /** Merges a later value over an earlier one. By default the later one wins, unless it is null. */
   readonly merge?: (base: Node, over: Node) => Node;
   /** Checks the merged value, and returns its form in the model. */
-  readonly read: (node: Node, at: At) => T;
+  readonly read: (node: Node, at: ValueContext) => T;
   /** Whether the model leaves a key with this value out. */
   readonly isEmpty?: ((value: unknown) => boolean) | undefined;
   /** Returns the form for printing, if that is not the one in the model. */
-  readonly print?: (value: unknown, format: Format) => unknown;
+  readonly print?: (value: unknown, format: PrintFormat) => unknown;
 }
 
 /** Runs the step `expand`. */
-export function expand(shape: Shape | undefined, node: Node, origin: Origin): Node {
+export function expand(shape: Shape | undefined, node: Node, origin: FileContext): Node {
   const expanded = shape?.expand?.(node, origin) ?? node;
   return expanded.tag === node.tag ? expanded : { ...expanded, tag: node.tag };
 }
@@ -51,7 +51,7 @@ export function later(base: Node, over: Node): Node {
 }
 
 /** The position of a key or an item. */
-export function below({ path, reading }: At, step: string | number): At {
+export function childContext({ path, reading }: ValueContext, step: string | number): ValueContext {
   if (typeof step === "number") return { path: `${path}[${step}]`, reading };
   return { path: path === "" ? step : `${path}.${step}`, reading };
 }
@@ -60,16 +60,16 @@ export function below({ path, reading }: At, step: string | number): At {
 export function expandChild(
   shape: Shape | undefined,
   node: Node,
-  origin: Origin,
+  origin: FileContext,
   step: string | number,
 ): Node {
   if (shape?.expand === undefined) return node;
   const { reading, directory, lookup } = origin;
-  return expand(shape, node, { path: below(origin, step).path, reading, directory, lookup });
+  return expand(shape, node, { path: childContext(origin, step).path, reading, directory, lookup });
 }
 
 /** Creates the error for an invalid value. The message is the value's path, followed by `problem`. */
-export function invalid(node: Node, at: At, problem: string): ComposeError {
+export function invalid(node: Node, at: ValueContext, problem: string): ComposeError {
   return new ComposeError("invalid", `${at.path} ${problem}`, node.place);
 }
 
@@ -80,7 +80,7 @@ export function describeKind(kind: Node["kind"]): string {
 }
 
 /** The error for a value of the wrong kind. */
-export function expected(what: string, node: Node, at: At): ComposeError {
+export function expected(what: string, node: Node, at: ValueContext): ComposeError {
   if (node.kind === "null")
     return invalid(node, at, `has no value. Give it ${what}, or remove it.`);
   const advice = "written" in node && what.startsWith("a string") ? " Put it in quotes." : "";
@@ -88,14 +88,14 @@ export function expected(what: string, node: Node, at: At): ComposeError {
 }
 
 /** Keeps the key in the model even if its value is false, zero or empty. */
-export function kept<T>(shape: Shape<T>): Shape<T> {
+export function keepEmpty<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, isEmpty: undefined };
 }
 
-/** Like `kept`, but the printed JSON leaves an empty string out. */
-export function keptInModel(shape: Shape<string>): Shape<string> {
+/** Like `keepEmpty`, but the printed JSON leaves an empty string out. */
+export function keepEmptyInModel(shape: Shape<string>): Shape<string> {
   return {
-    ...kept(shape),
+    ...keepEmpty(shape),
     print: (text, format) => (text === "" && format === "json" ? undefined : text),
   };
 }
@@ -113,7 +113,7 @@ export function nullable<T>(shape: Shape<T>, value?: null): Shape<T | null | und
 /** Adds a short form. `lengthen` returns undefined for other forms. */
 export function withShortForm<T>(
   shape: Shape<T>,
-  lengthen: (node: Node, origin: Origin) => Node | undefined,
+  lengthen: (node: Node, origin: FileContext) => Node | undefined,
 ): Shape<T> {
   return {
     ...shape,
@@ -124,7 +124,7 @@ export function withShortForm<T>(
 /** Adds a check or a conversion after `read`. */
 export function refined<T, U>(
   shape: Shape<T>,
-  refine: (value: T, node: Node, at: At) => U,
+  refine: (value: T, node: Node, at: ValueContext) => U,
 ): Shape<U> {
   return { ...shape, read: (node, at) => refine(shape.read(node, at), node, at) };
 }

@@ -2,7 +2,15 @@
 import { isScalar, type Node, type Scalar } from "../tree.ts";
 import { formatDuration, parseBytes, parseDuration } from "../units.ts";
 import { timeInJson } from "../yaml/scalars.ts";
-import { type At, describeKind, expected, invalid, kept, refined, type Shape } from "./shape.ts";
+import {
+  type ValueContext,
+  describeKind,
+  expected,
+  invalid,
+  keepEmpty,
+  refined,
+  type Shape,
+} from "./shape.ts";
 import { suggest } from "./suggest.ts";
 
 /** A value of one of these kinds. */
@@ -16,7 +24,11 @@ function scalar(what: string, ...kinds: readonly Scalar["kind"][]): Shape<Scalar
   };
 }
 
-function asText({ kind, text, written = text, place }: Scalar, _node: Node, at: At): string {
+function asText(
+  { kind, text, written = text, place }: Scalar,
+  _node: Node,
+  at: ValueContext,
+): string {
   if (written !== text && kind !== "null")
     at.reading.notice(
       `${at.path} is read as ${describeKind(kind)}, which changes its text. Put it in quotes.`,
@@ -148,7 +160,7 @@ export const bytes: Shape<string> = sizeOf(
 export const bytesInString: Shape<string> = sizeOf(scalar("a string such as 512m", "string"));
 
 /** A duration that may be zero. */
-export const duration: Shape<string> = kept(
+export const duration: Shape<string> = keepEmpty(
   refined(scalar("a time such as 30s", "string"), ({ text }, node, at) => {
     const time = parseDuration(text);
     if (time === undefined)

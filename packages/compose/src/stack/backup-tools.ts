@@ -1,5 +1,5 @@
 import type { Service } from "../model/service.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 /**
  * Labels that ask a backup tool to stop the container. The endings are those of docker-volume-backup, stack-back
@@ -15,7 +15,7 @@ const STOPS_BY_DEFAULT: readonly (readonly [label: RegExp, exception: string])[]
 ];
 
 /** Warns about backup tools that stop containers through the Engine: they would copy the files while the replacement task writes to them. */
-export function noticeStoppingBackupTools({ labels = {} }: Service, report: Report): void {
+export function noticeStoppingBackupTools({ labels = {} }: Service, report: Diagnostics): void {
   const names = Object.keys(labels).filter((name) => labels[name] !== "false");
   const stopsByDefault = (name: string): boolean =>
     STOPS_BY_DEFAULT.some(

@@ -1,10 +1,15 @@
-import type { Row, Table } from "./keys.ts";
-import type { Report } from "./report.ts";
+import type { KeyRule, KeyRules } from "./keys.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
-const UNKNOWN: Row = { result: "notice", text: "a stack does not know this key" };
+const UNKNOWN: KeyRule = { result: "notice", text: "a stack does not know this key" };
 
 /** Reports each key of `part` that a stack does not support. */
-export function checkKeys(part: object, table: Table, report: Report, isInProcess = false): void {
+export function checkKeys(
+  part: object,
+  table: KeyRules,
+  report: Diagnostics,
+  isInProcess = false,
+): void {
   const isProcess =
     "image" in part && typeof part.image === "string" ? part.image === "process" : isInProcess;
   for (const [key, value] of Object.entries(part) as [string, unknown][]) {
@@ -24,7 +29,11 @@ export function checkKeys(part: object, table: Table, report: Report, isInProces
 export const NOT_FOR_PROCESSES =
   "not supported for `image: process`. Remove it, or use a container image";
 
-function childrenOf(value: unknown, { keys, each }: Row, at: Report): [object | null, Report][] {
+function childrenOf(
+  value: unknown,
+  { keys, each }: KeyRule,
+  at: Diagnostics,
+): [object | null, Diagnostics][] {
   if (each !== undefined)
     return Object.entries(value as Record<string, object | null>).map(([name, child]) => [
       child,

@@ -1,10 +1,10 @@
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 /** Returns the value if it is one of `words`, and refuses any other. */
 export function choice<const Word extends string>(
   value: string | undefined,
   words: readonly Word[],
-  report: Report,
+  report: Diagnostics,
 ): Word | undefined {
   const found = words.find((word) => word === value);
   if (value !== undefined && found === undefined)

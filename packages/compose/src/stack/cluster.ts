@@ -1,7 +1,7 @@
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 
 /** Translates `x-cluster`, which overrules the clusters that the managers recognise. */
-export function clusterLabelsOf({ service, report }: Context): Record<string, string> {
+export function clusterLabelsOf({ service, report }: ServiceContext): Record<string, string> {
   if (service.deploy?.["x-cluster"] !== undefined)
     report.at("deploy", "x-cluster").refuse("has no effect here. Move it out of `deploy`");
   const given = service["x-cluster"] ?? "";

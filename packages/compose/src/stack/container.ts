@@ -1,16 +1,16 @@
 import type { ContainerSpecJson } from "@waggle/client";
 import type { Named } from "../model/common.ts";
 import type { Healthcheck } from "../model/service.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import { ownImage } from "./images.ts";
-import { storageOf } from "./mounts.ts";
+import { translateStorage } from "./mounts.ts";
 import { nanoseconds } from "./scheduling.ts";
-import { securityOf } from "./security.ts";
+import { translateSecurity } from "./security.ts";
 import { relabelLabelsOf } from "./selinux.ts";
 import { literal, sortedEntries, STACK_LABEL } from "./text.ts";
 
 /** The container or process of a service. */
-export async function containerOf(context: Context): Promise<ContainerSpecJson> {
+export async function translateContainer(context: ServiceContext): Promise<ContainerSpecJson> {
   const { project, service, isProcess, report } = context;
   const { entrypoint, command } = service;
   if (isProcess && (entrypoint ?? []).length + (command ?? []).length === 0)
@@ -41,13 +41,13 @@ export async function containerOf(context: Context): Promise<ContainerSpecJson> 
         : { Name, Soft: limit.soft ?? 0, Hard: limit.hard ?? 0 },
     ),
     OomScoreAdj: service.oom_score_adj,
-    ...(await securityOf(context)),
-    ...(await storageOf(context)),
+    ...(await translateSecurity(context)),
+    ...(await translateStorage(context)),
   };
 }
 
 /** The variables of a service, and `more`. A name without a value removes the variable of the image. */
-export function variablesOf(context: Context, more?: Named<string | null>): string[] {
+export function variablesOf(context: ServiceContext, more?: Named<string | null>): string[] {
   const { service, isProcess, report } = context;
   const { "": nameless, ...all }: Named<string | null> = {
     ...(isProcess && declaredPorts(context)),
@@ -62,7 +62,7 @@ export function variablesOf(context: Context, more?: Named<string | null>): stri
 }
 
 /** Translates `expose`. Nodes without overlay networks must know the ports of a process. */
-function declaredPorts({ service: { expose = [] }, report }: Context): Named<string> {
+function declaredPorts({ service: { expose = [] }, report }: ServiceContext): Named<string> {
   const variables: Record<string, string> = {};
   for (const [index, text] of expose.entries()) {
     const [port] = /^\d+(?=$|\/tcp$)/.exec(text) ?? [];

@@ -1,19 +1,19 @@
 import type { Project } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
-import type { Files } from "./files.ts";
-import type { Folders } from "./folders/folders.ts";
-import type { Report } from "./report.ts";
-import type { Sources } from "./sources.ts";
+import type { StackFiles } from "./files.ts";
+import type { ProjectFolders } from "./folders/folders.ts";
+import type { Diagnostics } from "./diagnostics.ts";
+import type { SourcePlaceholders } from "./sources.ts";
 
 /** What the translations of all services share. */
 export interface StackContext {
   readonly project: Project;
-  readonly sources: Sources;
-  readonly files: Files;
+  readonly sources: SourcePlaceholders;
+  readonly files: StackFiles;
   /** Maps an image name to the service that builds it. */
   readonly builders: ReadonlyMap<string, Service>;
   /** What the relative paths of the project become. */
-  readonly folders: Folders;
+  readonly folders: ProjectFolders;
   /** The keys of the services that others wait for until they have completed. */
   readonly jobs: ReadonlySet<string>;
   /** The keys of the services that others wait for until they are healthy. */
@@ -27,7 +27,7 @@ export interface StackContext {
 }
 
 /** The context for translating one service. */
-export interface Context extends StackContext {
+export interface ServiceContext extends StackContext {
   /** The service's key in the Compose file, such as `api`. */
   readonly key: string;
   /** The service's name in the swarm, such as `shop_api`. */
@@ -35,5 +35,5 @@ export interface Context extends StackContext {
   readonly service: Service;
   readonly isProcess: boolean;
   /** Collects notices and errors about this service. */
-  readonly report: Report;
+  readonly report: Diagnostics;
 }

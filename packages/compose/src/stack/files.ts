@@ -2,16 +2,16 @@ import type { FileSpecJson, FileTargetJson } from "@waggle/client";
 import { nodeFileSystem } from "../file-system.ts";
 import type { FileReference } from "../model/common.ts";
 import type { FileObject, Project } from "../model/project.ts";
-import { statOf } from "./folders/paths.ts";
+import { tryStat } from "./folders/paths.ts";
 import { FILE_BYTES_END, FILE_NAME_LENGTH_MAX } from "./limits.ts";
-import type { Part } from "./refusals.ts";
-import type { Report } from "./report.ts";
+import type { StackObject } from "./refusals.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 import { STACK_LABEL, validName } from "./text.ts";
 
 const PROGRAM = /^(?:#!|.ELF)/s;
 
 /** Advice for oversized files. Bundles and images are not encrypted, so they are not suggested for secrets. */
-const WAYS_OF_LARGE_FILES = {
+const LARGE_FILE_ADVICE = {
   config: "Mount the folder of the file with `:ro`, or copy it into the image",
   secret: "Copy the file to the nodes, and mount its absolute path with `:ro`",
 };
@@ -27,18 +27,18 @@ export interface FileUse {
 }
 
 /** The secrets and configs that the tasks of a stack use. Those that only builds use never reach the swarm. */
-export class Files {
+export class StackFiles {
   readonly #project: Project;
-  readonly #root: Report;
+  readonly #root: Diagnostics;
   readonly #specs = {
     secret: new Map<string, FileSpecJson>(),
     config: new Map<string, FileSpecJson>(),
   };
 
   /** All secrets and configs, each with the place of its first use. */
-  readonly parts: Part[] = [];
+  readonly parts: StackObject[] = [];
 
-  constructor(project: Project, root: Report) {
+  constructor(project: Project, root: Diagnostics) {
     this.#project = project;
     this.#root = root;
   }
@@ -48,7 +48,7 @@ export class Files {
   }
 
   /** Translates an item of a service's `secrets` or `configs`. */
-  async use(kind: FileKind, reference: FileReference, report: Report): Promise<FileUse> {
+  async use(kind: FileKind, reference: FileReference, report: Diagnostics): Promise<FileUse> {
     const { source = "", target = source, uid = "0", gid = "0", mode } = reference;
     if (!/^\d+:\d+$/.test(`${uid}:${gid}`))
       report.refuse('write `uid` and `gid` as numbers in quotes, such as "1000"');
@@ -67,8 +67,12 @@ export class Files {
   }
 
   /** Returns the default file mode. Compose mounts the file itself, with its mode. The owner's id means nothing on a node, so all users may read the copy. */
-  async #defaultMode(kind: FileKind, { name, file }: FileObject, report: Report): Promise<number> {
-    const { mode = 0o444 } = (file === undefined ? undefined : await statOf(file)) ?? {};
+  async #defaultMode(
+    kind: FileKind,
+    { name, file }: FileObject,
+    report: Diagnostics,
+  ): Promise<number> {
+    const { mode = 0o444 } = (file === undefined ? undefined : await tryStat(file)) ?? {};
     const content = atob(this.#specs[kind].get(name)?.Data ?? "");
     if ((mode & 0o044) === 0 && content.includes("OPENSSH PRIVATE KEY"))
       report.notice(
@@ -79,7 +83,7 @@ export class Files {
   }
 
   /** Adds an object to the stack, and returns its name there. */
-  async add(kind: FileKind, object: FileObject, report: Report): Promise<string> {
+  async add(kind: FileKind, object: FileObject, report: Diagnostics): Promise<string> {
     const Name = validName(object.name, FILE_NAME_LENGTH_MAX);
     if (this.#specs[kind].has(Name)) return Name;
     const { template_driver: driver, labels } = object;
@@ -88,7 +92,7 @@ export class Files {
     const content = await this.#contentOf(kind, object, report);
     if (content.length >= FILE_BYTES_END[kind])
       report.refuse(
-        `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. ${WAYS_OF_LARGE_FILES[kind]}`,
+        `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. ${LARGE_FILE_ADVICE[kind]}`,
       );
     // Managers refuse empty content, but not a template whose result is empty.
     const isEmpty = content.length === 0;
@@ -106,7 +110,7 @@ export class Files {
   async #contentOf(
     kind: FileKind,
     { file, environment, content = "" }: FileObject,
-    report: Report,
+    report: Diagnostics,
   ): Promise<Buffer> {
     if (file !== undefined) return readContent(file, FILE_BYTES_END[kind], report);
     if (environment === undefined) return Buffer.from(content);
@@ -120,7 +124,11 @@ export class Files {
 }
 
 /** Reads a file, or a little more than `limit` bytes of it. Refuses one that cannot be read, and then returns no bytes. */
-export async function readContent(path: string, limit: number, report: Report): Promise<Buffer> {
+export async function readContent(
+  path: string,
+  limit: number,
+  report: Diagnostics,
+): Promise<Buffer> {
   try {
     const content = await nodeFileSystem.read(path, limit);
     if (content === undefined)

@@ -1,11 +1,11 @@
 import { isAbsolute } from "node:path";
 import type { ComposeModel } from "../model/project.ts";
 import type { Service } from "../model/service.ts";
-import type { Context } from "./context.ts";
-import type { Report } from "./report.ts";
+import type { ServiceContext } from "./context.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 /** The placeholder of the service's own image. */
-export function ownImage(context: Context): string {
+export function ownImage(context: ServiceContext): string {
   const { service, sources, name, isProcess, report } = context;
   const { build, image = "", platform } = service;
   if (isProcess || build === undefined) return namedImage(context, image, report.at("image"));
@@ -40,9 +40,9 @@ function builtNamesOf({ name }: ComposeModel, key: string, { build, image }: Ser
 
 /** The placeholder of an image with a name. Another service may build it. */
 export function namedImage(
-  { builders, service, sources, name }: Context,
+  { builders, service, sources, name }: ServiceContext,
   image: string,
-  report: Report,
+  report: Diagnostics,
 ): string {
   if (image === "process") return image;
   // What a variable without a value leaves behind. The managers check the rest.
@@ -71,7 +71,7 @@ export function builtFolder({
   name,
   isProcess,
   report,
-}: Context): string | undefined {
+}: ServiceContext): string | undefined {
   if (!isProcess || service.build === undefined) return undefined;
   const { context: path, dockerfile = "Dockerfile", ...others } = service.build;
   if (!isAbsolute(path))

@@ -1,10 +1,10 @@
 import type { StackServiceJson } from "@waggle/client";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 interface Translated {
   readonly name: string;
   readonly spec: StackServiceJson;
-  readonly report: Report;
+  readonly report: Diagnostics;
 }
 
 /** Warns when the ingress network connects two services that the file's networks isolate from each other. */

@@ -6,7 +6,7 @@ import type { AddressPool, ComposeModel, FileObject, Network, Volume } from "../
 import type { Attachment, BindOptions, Mount, Port, Service } from "../model/service.ts";
 
 /** The treatment of a key. */
-export interface Row {
+export interface KeyRule {
   readonly result: "done" | "notice" | "refused";
   /** What the key becomes, why it has no effect, or what to write instead. */
   readonly text: string;
@@ -14,19 +14,27 @@ export interface Row {
   readonly unless?: readonly unknown[];
   readonly isOnlyForContainers?: boolean;
   /** The keys of its value, or of each item of a list. */
-  readonly keys?: Table;
+  readonly keys?: KeyRules;
   /** The keys of each value of a mapping by names. */
-  readonly each?: Table;
+  readonly each?: KeyRules;
 }
 
 /** Rows by their key. */
-export type Table = Readonly<Record<string, Row>>;
+export type KeyRules = Readonly<Record<string, KeyRule>>;
 
-type Rows<T> = Readonly<Record<Exclude<keyof T, `x-${string}`>, Row>>;
+type Rows<T> = Readonly<Record<Exclude<keyof T, `x-${string}`>, KeyRule>>;
 
-const done = (text: string): Row => ({ result: "done", text });
-const notice = (text: string, ...unless: unknown[]): Row => ({ result: "notice", text, unless });
-const refused = (text: string, ...unless: unknown[]): Row => ({ result: "refused", text, unless });
+const done = (text: string): KeyRule => ({ result: "done", text });
+const notice = (text: string, ...unless: unknown[]): KeyRule => ({
+  result: "notice",
+  text,
+  unless,
+});
+const refused = (text: string, ...unless: unknown[]): KeyRule => ({
+  result: "refused",
+  text,
+  unless,
+});
 
 const SAME = done("as in Compose");
 const CONTAINERS = { ...done("as in Compose; not for processes"), isOnlyForContainers: true };

@@ -3,18 +3,21 @@ import type { Volume } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
 import { parseBytes } from "../units.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import type { FileUse } from "./files.ts";
 import { isProjectPath, pathWithin } from "./folders/paths.ts";
 import { innerMounts } from "./folders/volume-mounts.ts";
 import { builtFolder } from "./images.ts";
 import { projectMount } from "./project-paths.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 import { literal, literals, STACK_LABEL } from "./text.ts";
 import { checkVolumesFrom } from "./volumes-from.ts";
 
 /** The files that a task sees. */
-export type Storage = Pick<ContainerSpecJson, "Mounts" | "Secrets" | "Configs" | "Bundle" | "Dir">;
+export type TaskStorage = Pick<
+  ContainerSpecJson,
+  "Mounts" | "Secrets" | "Configs" | "Bundle" | "Dir"
+>;
 
 const DEPENDENCIES = /\/(?:node_modules|vendor|\.?venv|\.next|\.nuxt)\/?$/;
 
@@ -25,7 +28,7 @@ const RECURSION: Readonly<Record<string, MountJson["BindOptions"]>> = {
 };
 
 /** Translates `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `secrets`, `configs` and `working_dir`. */
-export async function storageOf(context: Context): Promise<Storage> {
+export async function translateStorage(context: ServiceContext): Promise<TaskStorage> {
   const { service, report, files } = context;
   checkVolumesFrom(context);
   const items: (MountJson | FileUse | undefined)[] = [];
@@ -64,7 +67,7 @@ export async function storageOf(context: Context): Promise<Storage> {
  * is left out, the volume would keep the dependencies of the first build for ever.
  */
 function shieldsDependencies(
-  { service }: Context,
+  { service }: ServiceContext,
   { Type, Source, Target = "" }: MountJson,
   mounts: readonly MountJson[],
 ): boolean {
@@ -78,7 +81,7 @@ function shieldsDependencies(
 }
 
 /** A process starts in its bundle. That needs no mount, and so no root. */
-function withWorkingFolder(context: Context, mounts: readonly MountJson[]): Storage {
+function withWorkingFolder(context: ServiceContext, mounts: readonly MountJson[]): TaskStorage {
   const { working_dir: dir = "" } = context.service;
   const built = builtFolder(context);
   for (const mount of context.isProcess ? mounts : []) {
@@ -95,9 +98,9 @@ export function dirIn(bundle: string | undefined, dir: string): string {
 }
 
 async function mountOf(
-  context: Context,
+  context: ServiceContext,
   mount: Mount,
-  report: Report,
+  report: Diagnostics,
 ): Promise<MountJson | FileUse | undefined> {
   const { type, source = "", target = "", read_only: ReadOnly } = mount;
   const common = { Target: literal(target), ReadOnly };
@@ -130,10 +133,10 @@ async function mountOf(
 }
 
 function volumeOf(
-  { project, isProcess }: Context,
+  { project, isProcess }: ServiceContext,
   mount: Mount,
   volume: Volume | undefined,
-  report: Report,
+  report: Diagnostics,
 ): MountJson {
   if (isProcess)
     report.refuse(
@@ -165,7 +168,7 @@ function volumeOf(
   };
 }
 
-function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
+function bindOf({ source = "", bind = {} }: Mount, report: Diagnostics): MountJson {
   if (!source.startsWith("/"))
     report.refuse(
       `${source} is not a path of a Linux node. Write a relative path, or one that starts with /`,
@@ -182,7 +185,7 @@ function bindOf({ source = "", bind = {} }: Mount, report: Report): MountJson {
 }
 
 /** Reads an item of `tmpfs`, such as `/run:size=10m,exec`. */
-function tmpfsOf({ isProcess }: Context, text: string, report: Report): MountJson {
+function tmpfsOf({ isProcess }: ServiceContext, text: string, report: Diagnostics): MountJson {
   const [target = "", options = ""] = text.split(":");
   let ReadOnly = false;
   const tmpfs: { SizeBytes?: number; Mode?: number; Options?: string[][] } = {};

@@ -1,10 +1,10 @@
 import type { NetworkSpecJson, TaskSpecJson } from "@waggle/client";
 import type { ComposeModel, Network } from "../model/project.ts";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
-import type { Part } from "./refusals.ts";
-import type { Report } from "./report.ts";
+import type { StackObject } from "./refusals.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 import { sortedEntries, STACK_LABEL, validName } from "./text.ts";
 
 const OPTIONS = new Set(["encrypted", "com.docker.network.driver.mtu"]);
@@ -15,8 +15,8 @@ const BUILT_IN = new Set(["host", "bridge", "none"]);
 /** The networks that the stack creates. Of several keys with one `name`, the last counts. */
 export function networksOf(
   { name, networks }: ComposeModel,
-  root: Report,
-): (Part & { readonly spec: NetworkSpecJson })[] {
+  root: Diagnostics,
+): (StackObject & { readonly spec: NetworkSpecJson })[] {
   const parts = sortedEntries(networks)
     .filter(([, network]) => network.external !== true)
     .map(([key, network]) => {
@@ -27,7 +27,7 @@ export function networksOf(
   return [...new Map(parts.map((part) => [part.name, part])).values()];
 }
 
-function networkOf(stack: string, network: Network, report: Report): NetworkSpecJson {
+function networkOf(stack: string, network: Network, report: Diagnostics): NetworkSpecJson {
   const options = Object.entries(network.driver_opts ?? {});
   for (const [option] of options.filter(([name]) => !OPTIONS.has(name))) {
     // The option limits all ports to one address.
@@ -65,7 +65,7 @@ function nameOf({ name, external: isExternal }: Network): string {
 }
 
 /** The networks of a service, with its names in each. */
-export function attachmentsOf(context: Context): NonNullable<TaskSpecJson["Networks"]> {
+export function attachmentsOf(context: ServiceContext): NonNullable<TaskSpecJson["Networks"]> {
   const { project, service, key, links, report, isProcess } = context;
   const { network_mode: mode, container_name: containerName } = service;
   if (mode !== undefined) {

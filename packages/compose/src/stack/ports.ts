@@ -1,11 +1,11 @@
 import type { EndpointSpecJson, PortJson } from "@waggle/client";
 import type { Port } from "../model/service.ts";
 import { choice } from "./choice.ts";
-import type { Context } from "./context.ts";
-import type { Report } from "./report.ts";
+import type { ServiceContext } from "./context.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 /** Translates `ports` and `deploy.endpoint_mode`. */
-export function endpointOf(context: Context): EndpointSpecJson {
+export function endpointOf(context: ServiceContext): EndpointSpecJson {
   const { service, report } = context;
   const { ports = [], deploy } = service;
   const Mode = choice(
@@ -41,7 +41,7 @@ export function endpointOf(context: Context): EndpointSpecJson {
  * Whether all networks of the service are internal. A published port would expose it, and give it outbound access. A file with `driver: overlay` is written for
  * Docker Swarm, which does that.
  */
-function hasOnlyInternalNetworks({ project: { model }, service }: Context): boolean {
+function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext): boolean {
   const networks = Object.keys(service.networks ?? {}).map((key) => model.networks?.[key]);
   return (
     networks.length > 0 &&
@@ -49,7 +49,7 @@ function hasOnlyInternalNetworks({ project: { model }, service }: Context): bool
   );
 }
 
-function portOf({ service, isProcess }: Context, port: Port, report: Report): PortJson {
+function portOf({ service, isProcess }: ServiceContext, port: Port, report: Diagnostics): PortJson {
   const { name: Name, target: TargetPort, published = "0", host_ip: HostIP } = port;
   const Protocol =
     choice(port.protocol?.toLowerCase(), ["tcp", "udp", "sctp"], report.at("protocol")) ?? "tcp";
@@ -82,9 +82,9 @@ function portOf({ service, isProcess }: Context, port: Port, report: Report): Po
 
 /** Claims a published port, and reports conflicts. Ports in mode `host` may repeat, since their tasks can be on different nodes. Each conflicting service is named once per range. */
 function claim(
-  { publishers, key }: Context,
+  { publishers, key }: ServiceContext,
   port: PortJson,
-  report: Report,
+  report: Diagnostics,
   rivals: Set<string>,
 ): void {
   if (port.PublishedPort === 0) return;

@@ -3,27 +3,27 @@ import type { Stats } from "node:fs";
 import { basename, join, relative } from "node:path";
 import type { MountJson } from "@waggle/client";
 import type { Mount } from "../model/service.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import type { FileUse } from "./files.ts";
 import { howToWrite } from "./folders/advice.ts";
 import { choiceText } from "./folders/choices.ts";
 import { FOLDERS_LABEL } from "./folders/history.ts";
-import { isInside, nameOfPath, pathWithin, shownPath, statOf } from "./folders/paths.ts";
+import { isInside, nameOfPath, pathWithin, displayPath, tryStat } from "./folders/paths.ts";
 import { folderVolumeMount } from "./folders/volume-mounts.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 import { literal } from "./text.ts";
 
 /** Translates a relative bind mount. `undefined`: it becomes nothing. */
 export async function projectMount(
-  context: Context,
+  context: ServiceContext,
   mount: Mount,
-  report: Report,
+  report: Diagnostics,
 ): Promise<MountJson | FileUse | undefined> {
   const { project, folders } = context;
   const { source = "" } = mount;
-  const shown = shownPath(project, source);
+  const shown = displayPath(project, source);
   const place = folders.placeOf(source);
-  const stats = await statOf(source);
+  const stats = await tryStat(source);
   const isNeeded = place.kind === "files" || mount.bind?.create_host_path === false;
   if (stats === undefined && isNeeded) {
     report.refuse(
@@ -46,24 +46,24 @@ export async function projectMount(
 }
 
 /** The label by which the next deployment knows the folders that a service gets as files. */
-export async function folderLabelsOf({
+export async function buildFolderLabels({
   project,
   folders,
   key,
-}: Context): Promise<Record<string, string>> {
+}: ServiceContext): Promise<Record<string, string>> {
   const sent = new Set<string>();
   for (const { path } of folders.uses.filter((use) => use.key === key)) {
-    if (folders.placeOf(path).kind === "files" && (await statOf(path))?.isDirectory() === true)
-      sent.add(shownPath(project, path));
+    if (folders.placeOf(path).kind === "files" && (await tryStat(path))?.isDirectory() === true)
+      sent.add(displayPath(project, path));
   }
   return sent.size === 0 ? {} : { [FOLDERS_LABEL]: JSON.stringify([...sent].sort()) };
 }
 
 async function folderMount(
-  context: Context,
+  context: ServiceContext,
   mount: Mount,
   shown: string,
-  report: Report,
+  report: Diagnostics,
 ): Promise<MountJson | undefined> {
   const { service, sources, folders, name, isProcess } = context;
   const { source = "", target = "" } = mount;
@@ -85,7 +85,7 @@ async function folderMount(
     .map(({ path }) => relative(source, path));
   for (const other of inner) {
     const way = pathWithin(target, other.target ?? "") ?? "";
-    if (volumes.includes(way) || (await statOf(join(source, way))) !== undefined) continue;
+    if (volumes.includes(way) || (await tryStat(join(source, way))) !== undefined) continue;
     // The Engine cannot create a mount point in a read-only bundle.
     if (await isFolderMount(context, other)) volumes.push(way);
     else
@@ -104,18 +104,18 @@ async function folderMount(
 }
 
 /** Whether the mount is known to be a folder. A host path, or a subpath of a volume, may be a file. */
-async function isFolderMount({ folders }: Context, mount: Mount): Promise<boolean> {
+async function isFolderMount({ folders }: ServiceContext, mount: Mount): Promise<boolean> {
   if (mount.type !== "bind") return mount.volume?.subpath === undefined;
   const use = folders.uses.find((each) => each.mount === mount);
   if (use === undefined || folders.history.fileVolumeOf(use.path) !== undefined) return false;
-  return (await statOf(use.path))?.isDirectory() ?? true;
+  return (await tryStat(use.path))?.isDirectory() ?? true;
 }
 
 async function fileMount(
-  context: Context,
+  context: ServiceContext,
   mount: Mount,
   { name, shown, stats }: { name: string; shown: string; stats: Stats },
-  report: Report,
+  report: Diagnostics,
 ): Promise<FileUse> {
   const { files, folders, service } = context;
   const { source = "", target, read_only: isReadOnly } = mount;

@@ -1,14 +1,14 @@
 // Maps the managers' validation errors, which refer to the stack spec, back to lines of the project.
 import type { Notice } from "../errors.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 /** An object of the stack. The objects of one kind are in the order of the spec. */
-export interface Part {
+export interface StackObject {
   readonly kind: "service" | "network" | "secret" | "config";
   /** Such as `shop_api`. */
   readonly name: string;
   readonly spec: object;
-  readonly report: Report;
+  readonly report: Diagnostics;
 }
 
 /** The keys of a service, by the fields that they become. */
@@ -39,9 +39,10 @@ const TOO_MANY = /^the stack has \d+ (service|network|secret|config)s/;
 const TOO_LARGE = /^the (?:request body|object|transaction) .*\d (?:bytes|values)/;
 
 /** Attaches the source location to an error message from the managers. Returns `undefined` if it names no part of the project. */
-export function locateRefusal(parts: readonly Part[], message: string): Notice | undefined {
+export function locateRefusal(parts: readonly StackObject[], message: string): Notice | undefined {
   const text = message.replace(/^rpc error: code = \w+ desc = /, "").replace(/\.$/, "");
-  const all = (kind: string): Part[] => parts.filter((part) => part.kind === kind.toLowerCase());
+  const all = (kind: string): StackObject[] =>
+    parts.filter((part) => part.kind === kind.toLowerCase());
   const [, kind, index, fields = "", problem = ""] = BY_FIELD.exec(text) ?? [];
   if (kind !== undefined && index !== undefined)
     return atField(all(kind)[Number(index)], fields)?.describe(problem);
@@ -60,14 +61,14 @@ export function locateRefusal(parts: readonly Part[], message: string): Notice |
   return first?.report.describe(text);
 }
 
-function atField(part: Part | undefined, fields: string): Report | undefined {
+function atField(part: StackObject | undefined, fields: string): Diagnostics | undefined {
   const words = fields.toLowerCase().split(/\W+/);
   const field = words.find((word) => Object.hasOwn(KEYS_OF_FIELDS, word));
   return field === undefined ? part?.report : part?.report.at(KEYS_OF_FIELDS[field] ?? field);
 }
 
 /** Attributes a size error to the largest object. The limit of a request also counts the content of secrets and configs. That of a revision does not. */
-function atLargest(parts: readonly Part[], text: string): Notice | undefined {
+function atLargest(parts: readonly StackObject[], text: string): Notice | undefined {
   const countsFiles = /^the request body .* bytes/.test(text);
   const [largest] = parts
     .filter(({ kind }) => countsFiles || kind === "service")

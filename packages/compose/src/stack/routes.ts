@@ -3,8 +3,8 @@ import { secretsInLabels } from "../model/route-secrets.ts";
 import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
 import { parseBytes, parseDuration } from "../units.ts";
-import type { Context } from "./context.ts";
-import type { Report } from "./report.ts";
+import type { ServiceContext } from "./context.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 interface Key {
   /** Returns the value of the label, or undefined if the text is wrong. */
@@ -83,7 +83,7 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 };
 
 /** Translates `x-routes` to the labels `waggle.route.NUMBER.KEY`. The managers check how routes fit together. */
-export async function routeLabelsOf(context: Context): Promise<Record<string, string>> {
+export async function translateRoutes(context: ServiceContext): Promise<Record<string, string>> {
   const { project, service, files, report } = context;
   if (service["x-route"] !== undefined)
     report.at("x-route").notice("has no effect: write `x-routes`");
@@ -104,9 +104,9 @@ export async function routeLabelsOf(context: Context): Promise<Record<string, st
 }
 
 async function readRoute(
-  context: Context,
+  context: ServiceContext,
   item: unknown,
-  at: Report,
+  at: Diagnostics,
 ): Promise<Map<string, string>> {
   const values = new Map<string, string>();
   const fields = typeof item === "string" ? { host: item } : item;
@@ -147,9 +147,9 @@ function unknownKey(name: string): string {
 
 /** Resolves the secret that a route names. An error never quotes the value: it may be the password itself. */
 async function secretName(
-  { project, files }: Context,
+  { project, files }: ServiceContext,
   source: string,
-  at: Report,
+  at: Diagnostics,
 ): Promise<string> {
   if (Object.hasOwn(project.model.secrets ?? {}, source))
     return (await files.use("secret", { source }, at)).name;
@@ -158,7 +158,7 @@ async function secretName(
 }
 
 /** The port of the variable `PORT`, or else the only TCP port in `expose` and `ports`. */
-function onlyPort({ environment, expose = [], ports = [] }: Service, at: Report): string {
+function onlyPort({ environment, expose = [], ports = [] }: Service, at: Diagnostics): string {
   const declared = new Set([
     ...expose.filter((port) => !port.endsWith("/udp")).map((port) => port.replace("/tcp", "")),
     ...ports

@@ -4,8 +4,8 @@ import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
 import { parseDuration } from "../units.ts";
 import { choice } from "./choice.ts";
-import type { Context } from "./context.ts";
-import type { Report } from "./report.ts";
+import type { ServiceContext } from "./context.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 const LABEL = "waggle.schedule";
 
@@ -13,7 +13,7 @@ const LABEL = "waggle.schedule";
 const SECONDS_MAX = 365 * 86_400;
 
 /** Checks the value of a key, and returns that of its label. */
-type Reader = (text: string, report: Report) => string | undefined;
+type Reader = (text: string, report: Diagnostics) => string | undefined;
 
 const READERS: Readonly<Record<string, Reader>> = {
   cron: readCron,
@@ -30,7 +30,11 @@ export function hasSchedule(service: Service | undefined): boolean {
 }
 
 /** Translates `x-schedule`, and refuses what cannot be combined with a schedule. */
-export function scheduleLabelsOf({ project, service, report }: Context): Record<string, string> {
+export function scheduleLabelsOf({
+  project,
+  service,
+  report,
+}: ServiceContext): Record<string, string> {
   for (const key of Object.keys(service.depends_on ?? {}))
     if (hasSchedule(project.model.services[key]))
       report
@@ -58,7 +62,7 @@ export function scheduleLabelsOf({ project, service, report }: Context): Record<
   return {};
 }
 
-function labelsOf(settings: object, report: Report): Record<string, string> {
+function labelsOf(settings: object, report: Diagnostics): Record<string, string> {
   const labels: Record<string, string> = {};
   const keys = Object.keys(READERS);
   for (const [key, value] of Object.entries(settings) as [string, unknown][]) {
@@ -76,7 +80,7 @@ function labelsOf(settings: object, report: Report): Record<string, string> {
   return labels;
 }
 
-function readCron(text: string, report: Report): string {
+function readCron(text: string, report: Diagnostics): string {
   const cron = text.trim().replace(/\s+/g, " ");
   if (!/^(?:@\w+|[^ :]+(?: [^ :]+){4})$/.test(cron)) {
     report.refuse(
@@ -94,7 +98,7 @@ function readCron(text: string, report: Report): string {
   return cron;
 }
 
-function readZone(timeZone: string, report: Report): string {
+function readZone(timeZone: string, report: Diagnostics): string {
   try {
     // Only some releases of Node accept an offset.
     if (/^[a-z]/i.test(new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone))
@@ -106,7 +110,7 @@ function readZone(timeZone: string, report: Report): string {
   return timeZone;
 }
 
-function readDuration(text: string, report: Report, leastSeconds: number): string {
+function readDuration(text: string, report: Diagnostics, leastSeconds: number): string {
   const seconds = (parseDuration(text) ?? 0) / 1e9;
   if (seconds < leastSeconds || seconds > SECONDS_MAX)
     report.refuse(`write a duration from ${leastSeconds}s to 365d, such as 1h30m`);

@@ -4,7 +4,7 @@ import type { Duration, Named } from "../model/common.ts";
 import type { Service } from "../model/service.ts";
 import { parseDuration } from "../units.ts";
 import { choice } from "./choice.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import { hasSchedule } from "./schedule.ts";
 
 /** Microseconds: the kernel's default for `cpu_period`. */
@@ -26,7 +26,7 @@ export function nanoseconds(time: Duration | undefined): number | undefined {
 }
 
 /** Translates `deploy.mode`, `deploy.replicas` and `scale`. */
-export function modeOf({ service, report, jobs, key }: Context): ServiceModeJson {
+export function modeOf({ service, report, jobs, key }: ServiceContext): ServiceModeJson {
   const { deploy, scale = 1 } = service;
   const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
   const mode = choice(deploy?.mode, modes, report.at("deploy", "mode")) ?? "replicated";
@@ -45,7 +45,7 @@ export function modeOf({ service, report, jobs, key }: Context): ServiceModeJson
 
 /** Translates `restart` and `deploy.restart_policy`. */
 export function restartOf(
-  { service, report }: Context,
+  { service, report }: ServiceContext,
   isJob: boolean,
 ): TaskSpecJson["RestartPolicy"] {
   const policy = service.deploy?.restart_policy;
@@ -72,7 +72,10 @@ export function restartOf(
 }
 
 /** Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A service that looks like a server is restarted. */
-export function maySetUp({ service, servers, key }: Context, routeLabels: Named<string>): boolean {
+export function maySetUp(
+  { service, servers, key }: ServiceContext,
+  routeLabels: Named<string>,
+): boolean {
   const { restart, deploy, ports = [], expose = [] } = service;
   const labels = Object.keys({ ...routeLabels, ...deploy?.labels });
   const isRouted = labels.some((label) => label.startsWith("waggle.route"));
@@ -81,7 +84,7 @@ export function maySetUp({ service, servers, key }: Context, routeLabels: Named<
 }
 
 /** Translates the limits and reservations, of `deploy` and of the service itself. */
-export function resourcesOf({ service, report }: Context): TaskSpecJson["Resources"] {
+export function resourcesOf({ service, report }: ServiceContext): TaskSpecJson["Resources"] {
   const { limits = {}, reservations = {} } = service.deploy?.resources ?? {};
   const at = report.at("deploy", "resources");
   if (reservations.pids !== undefined)
@@ -122,7 +125,9 @@ function amount(value: string | number = 0): number {
 }
 
 /** Translates `deploy.placement` and `platform`. */
-export function placementOf({ service: { deploy, platform } }: Context): TaskSpecJson["Placement"] {
+export function placementOf({
+  service: { deploy, platform },
+}: ServiceContext): TaskSpecJson["Placement"] {
   const { constraints, preferences, max_replicas_per_node: MaxReplicas } = deploy?.placement ?? {};
   const [first, second] = platform?.toLowerCase().split("/") ?? [];
   // One word is a system or an architecture.
@@ -140,7 +145,7 @@ export function placementOf({ service: { deploy, platform } }: Context): TaskSpe
 
 /** Translates `deploy.update_config` or `deploy.rollback_config`. `order` is the default. */
 export function rolloutOf(
-  { service, report }: Context,
+  { service, report }: ServiceContext,
   key: "update_config" | "rollback_config",
   order: UpdateConfigJson["Order"],
 ): UpdateConfigJson {

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import type { ContainerSpecJson, PrivilegesJson } from "@waggle/client";
 import { NOT_FOR_PROCESSES } from "./check-keys.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import { readContent } from "./files.ts";
 import { PROFILE_BYTES_MAX } from "./limits.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 type Security = Pick<
   ContainerSpecJson,
@@ -14,7 +14,7 @@ type Security = Pick<
 const LABEL_PARTS = { user: "User", role: "Role", type: "Type", level: "Level" } as const;
 
 /** Translates `security_opt`, `privileged`, `pid`, `devices`, `cap_add` and `cap_drop`. */
-export async function securityOf(context: Context): Promise<Security> {
+export async function translateSecurity(context: ServiceContext): Promise<Security> {
   const { service, report } = context;
   let Privileges: PrivilegesJson | undefined;
   for (const [index, text] of (service.security_opt ?? []).entries())
@@ -39,7 +39,7 @@ export async function securityOf(context: Context): Promise<Security> {
   };
 }
 
-function hostPidOf({ service, report }: Context): true | undefined {
+function hostPidOf({ service, report }: ServiceContext): true | undefined {
   const pid = service.pid ?? "";
   if (pid === "host") return true;
   if (pid !== "")
@@ -59,10 +59,10 @@ function capabilitiesOf(names: readonly string[] = []): string[] {
 }
 
 async function optionOf(
-  context: Context,
+  context: ServiceContext,
   text: string,
   before: PrivilegesJson | undefined,
-  report: Report,
+  report: Diagnostics,
 ): Promise<PrivilegesJson> {
   const [, name, value = ""] = /^([^:=]*)(?:[:=](.*))?$/s.exec(text) ?? [];
   if (name === "no-new-privileges") return { NoNewPrivileges: !/^(?:false|0)$/i.test(value) };
@@ -85,9 +85,9 @@ async function optionOf(
 }
 
 async function seccompOf(
-  { project }: Context,
+  { project }: ServiceContext,
   value: string,
-  report: Report,
+  report: Diagnostics,
 ): Promise<PrivilegesJson["Seccomp"]> {
   if (value === "unconfined") return { Mode: value };
   if (value === "builtin") return { Mode: "default" };

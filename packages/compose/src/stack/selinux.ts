@@ -1,4 +1,4 @@
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 import { isProjectPath } from "./folders/paths.ts";
 
 /**
@@ -10,7 +10,7 @@ export function relabelLabelsOf({
   service,
   isProcess,
   report,
-}: Context): Record<string, string> {
+}: ServiceContext): Record<string, string> {
   const labels: Record<string, string> = {};
   for (const [index, mount] of (isProcess ? [] : (service.volumes ?? [])).entries()) {
     const { type, source = "", target = "", bind: { selinux, recursive = "enabled" } = {} } = mount;

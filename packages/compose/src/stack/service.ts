@@ -7,14 +7,14 @@ import type {
 } from "@waggle/client";
 import type { Hook } from "../model/common.ts";
 import { clusterLabelsOf } from "./cluster.ts";
-import { containerOf, variablesOf } from "./container.ts";
-import type { Context } from "./context.ts";
+import { translateContainer, variablesOf } from "./container.ts";
+import type { ServiceContext } from "./context.ts";
 import { namedImage, pullLabelsOf } from "./images.ts";
 import { dirIn } from "./mounts.ts";
 import { attachmentsOf } from "./networks.ts";
 import { endpointOf } from "./ports.ts";
-import { folderLabelsOf } from "./project-paths.ts";
-import { routeLabelsOf } from "./routes.ts";
+import { buildFolderLabels } from "./project-paths.ts";
+import { translateRoutes } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
 import { maySetUp, modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
 import { serviceName, sortedEntries, STACK_LABEL } from "./text.ts";
@@ -26,12 +26,12 @@ const CONDITIONS = {
 } as const;
 
 /** Translates a service. Its images and bundles are placeholders. */
-export async function serviceOf(context: Context): Promise<StackServiceJson> {
+export async function translateService(context: ServiceContext): Promise<StackServiceJson> {
   const { project, service, name, report } = context;
   const Mode = modeOf(context);
   const isJob = (Mode.ReplicatedJob ?? Mode.GlobalJob) !== undefined;
   const task: TaskSpecJson = {
-    ContainerSpec: await containerOf(context),
+    ContainerSpec: await translateContainer(context),
     Resources: resourcesOf(context),
     RestartPolicy: restartOf(context, isJob),
     Placement: placementOf(context),
@@ -42,7 +42,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
     },
   };
   const EndpointSpec = endpointOf(context);
-  const routeLabels = await routeLabelsOf(context);
+  const routeLabels = await translateRoutes(context);
   const order = canRunTwice(task, EndpointSpec) ? "start-first" : "stop-first";
   for (const key of ["update_config", "rollback_config"] as const) {
     if (isJob && service.deploy?.[key] !== undefined)
@@ -64,7 +64,7 @@ export async function serviceOf(context: Context): Promise<StackServiceJson> {
         ...(!isJob && maySetUp(context, routeLabels) && { "waggle.may-complete": "true" }),
         ...pullLabelsOf(service),
         ...routeLabels,
-        ...(await folderLabelsOf(context)),
+        ...(await buildFolderLabels(context)),
         ...service.deploy?.labels,
         ...scheduleLabelsOf(context),
         ...clusterLabelsOf(context),
@@ -105,7 +105,7 @@ function canRunTwice(
 }
 
 /** A service that is not required may be in a profile that is not active. */
-function dependenciesOf({ project: { model }, service }: Context): StackDependencyJson[] {
+function dependenciesOf({ project: { model }, service }: ServiceContext): StackDependencyJson[] {
   return sortedEntries(service.depends_on)
     .filter(([key]) => Object.hasOwn(model.services, key))
     .map(([key, { condition, required, restart }]) => ({
@@ -117,7 +117,7 @@ function dependenciesOf({ project: { model }, service }: Context): StackDependen
 }
 
 /** Translates a `pre_start` step. It shares its service's files and networks, but not its network aliases. */
-function stepOf(context: Context, task: TaskSpecJson, step: Hook): TaskSpecJson {
+function stepOf(context: ServiceContext, task: TaskSpecJson, step: Hook): TaskSpecJson {
   const { ContainerSpec: container } = task;
   const Image =
     step.image === undefined

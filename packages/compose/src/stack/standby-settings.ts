@@ -1,6 +1,6 @@
 // The value of `x-standby`, and the labels `waggle.standby.…` that it becomes.
 import { parseDuration } from "../units.ts";
-import type { Report } from "./report.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 
 export const STANDBY_KEY = "x-standby";
 export const STANDBY_LABEL = "waggle.standby.";
@@ -16,7 +16,7 @@ type Setting = keyof typeof SETTINGS;
 export type StandbyLabels = Readonly<Record<string, string>>;
 
 /** Reads a mapping, a duration, or `true`. `undefined` if it asks for no standby. */
-export function readStandby(given: unknown, report: Report): StandbyLabels | undefined {
+export function readStandby(given: unknown, report: Diagnostics): StandbyLabels | undefined {
   if (given === null) report.notice("is empty, so the volume gets no standby copy. Write `5m`");
   if (isOff(given)) return undefined;
   const isMapping = typeof given === "object" && !Array.isArray(given);
@@ -49,7 +49,7 @@ function isOff(value: unknown): boolean {
   return [undefined, null, false, "false"].some((off) => off === value);
 }
 
-function readDuration(setting: Setting, value: unknown, report: Report): string {
+function readDuration(setting: Setting, value: unknown, report: Diagnostics): string {
   const { usual: example = "7d", least, most } = SETTINGS[setting];
   const text = typeof value === "string" ? value : "";
   if (!(msOf(text) >= msOf(least) && msOf(text) <= msOf(most)))

@@ -4,9 +4,9 @@ import type { ComposeModel, Project, Volume } from "../model/project.ts";
 import type { Mount, Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
 import { choiceText } from "./folders/choices.ts";
-import type { Folders } from "./folders/folders.ts";
-import { shownPath } from "./folders/paths.ts";
-import type { Report } from "./report.ts";
+import type { ProjectFolders } from "./folders/folders.ts";
+import { displayPath } from "./folders/paths.ts";
+import type { Diagnostics } from "./diagnostics.ts";
 import {
   readStandby,
   STANDBY_KEY as KEY,
@@ -19,28 +19,28 @@ const PIN_LABEL = "waggle.pin-volumes";
 
 interface Scope {
   readonly project: Project;
-  readonly folders: Folders;
-  readonly root: Report;
+  readonly folders: ProjectFolders;
+  readonly root: Diagnostics;
 }
 
 /** A service that mounts the data, and the reason if it does not pin that data. */
-interface User {
+interface DataConsumer {
   readonly key: string;
   readonly obstacle: string | undefined;
 }
 
 /** A YAML mapping in which `x-standby` may appear. */
-interface Holder {
+interface StandbyTarget {
   readonly part: object;
-  readonly report: Report;
-  readonly users: () => readonly User[];
+  readonly report: Diagnostics;
+  readonly users: () => readonly DataConsumer[];
 }
 
 /** The labels of standby copies, by the key of each service. Reports each `x-standby` that would have no effect. */
 export function standbyLabelsOf(
   project: Project,
-  folders: Folders,
-  root: Report,
+  folders: ProjectFolders,
+  root: Diagnostics,
 ): Map<string, StandbyLabels> {
   const { model } = project;
   const scope = { project, folders, root };
@@ -67,7 +67,11 @@ export function standbyLabelsOf(
 }
 
 /** Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
-function reportMistakes(model: ComposeModel, holders: readonly Holder[], root: Report): void {
+function reportMistakes(
+  model: ComposeModel,
+  holders: readonly StandbyTarget[],
+  root: Diagnostics,
+): void {
   // At the top level, the key may hold an anchor.
   if (KEY in model && !holders.some(({ part }) => KEY in part))
     root
@@ -81,7 +85,7 @@ function reportMistakes(model: ComposeModel, holders: readonly Holder[], root: R
         report.at(key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
 }
 
-function volumeHolders({ project: { model }, root }: Scope): Holder[] {
+function volumeHolders({ project: { model }, root }: Scope): StandbyTarget[] {
   return Object.entries(model.volumes ?? {}).map(([name, volume]) => ({
     part: volume,
     report: root.at("volumes", name),
@@ -94,36 +98,36 @@ function volumeHolders({ project: { model }, root }: Scope): Holder[] {
   }));
 }
 
-function folderHolders({ project, folders, root }: Scope): Holder[] {
+function folderHolders({ project, folders, root }: Scope): StandbyTarget[] {
   const volumeOf = (path: string): string | undefined => {
     const place = folders.placeOf(path);
     return place.kind === "volume" ? place.volume.name : undefined;
   };
-  const usersOf = (name: string | undefined): User[] =>
+  const usersOf = (name: string | undefined): DataConsumer[] =>
     folders.uses
       .filter(({ path }) => name !== undefined && volumeOf(path) === name)
       .map(({ key }) => serviceUser(project.model, key));
   return Object.entries<unknown>({ ...(project.model["x-folders"] as object | undefined) }).flatMap(
     ([text, part]) => {
       if (typeof part !== "object" || part === null) return [];
-      const users = (): User[] => usersOf(volumeOf(resolve(project.directory, text)));
+      const users = (): DataConsumer[] => usersOf(volumeOf(resolve(project.directory, text)));
       return { part, report: root.at("x-folders", text), users };
     },
   );
 }
 
 /** Yields the mappings within services that may have `x-standby`. On the service itself, it covers all its volumes, including those of its image. */
-function* serviceHolders(scope: Scope): Generator<Holder> {
+function* serviceHolders(scope: Scope): Generator<StandbyTarget> {
   const { model } = scope.project;
   for (const [key, service] of Object.entries(model.services)) {
     const report = scope.root.at("services", key);
-    const users = (): User[] => [serviceUser(model, key)];
+    const users = (): DataConsumer[] => [serviceUser(model, key)];
     yield { part: service, report, users };
     yield { part: service.deploy ?? {}, report: report.at("deploy"), users };
     for (const [index, mount] of (service.volumes ?? []).entries()) {
       if (isInherited(model, service, mount)) continue;
       const at = report.at("volumes", index);
-      const ofMount = (): User[] => [mountUser(scope, key, mount, at)];
+      const ofMount = (): DataConsumer[] => [mountUser(scope, key, mount, at)];
       yield { part: mount, report: at, users: ofMount };
       for (const options of ["volume", "bind", "tmpfs"] as const)
         yield { part: mount[options] ?? {}, report: at.at(options), users: ofMount };
@@ -138,21 +142,26 @@ function isInherited(model: ComposeModel, service: Service, mount: Mount): boole
     .some(({ target, source }) => target === mount.target && source === mount.source);
 }
 
-function mountUser({ project, folders }: Scope, key: string, mount: Mount, report: Report): User {
+function mountUser(
+  { project, folders }: Scope,
+  key: string,
+  mount: Mount,
+  report: Diagnostics,
+): DataConsumer {
   const { type, source = "" } = mount;
   if (type === "volume") return volumeUser(project.model, key, mount);
   if (type !== "bind") return { key, obstacle: `this mount has the type ${type}` };
   if (!folders.uses.some((use) => use.mount === mount))
     report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
   else if (folders.placeOf(source).kind === "files") {
-    const shown = shownPath(project, source);
+    const shown = displayPath(project, source);
     const advice = `If it holds data, write ${choiceText(project, shown, "volume")}`;
     return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };
   }
   return serviceUser(project.model, key);
 }
 
-function volumeUser(model: ComposeModel, key: string, mount: Mount): User {
+function volumeUser(model: ComposeModel, key: string, mount: Mount): DataConsumer {
   const volume: Partial<Volume> = model.volumes?.[mount.source ?? ""] ?? {};
   const labels = { ...volume.labels, ...mount.volume?.labels };
   if ((volume.driver ?? "local") !== "local")
@@ -164,7 +173,7 @@ function volumeUser(model: ComposeModel, key: string, mount: Mount): User {
   return serviceUser(model, key);
 }
 
-function serviceUser(model: ComposeModel, key: string): User {
+function serviceUser(model: ComposeModel, key: string): DataConsumer {
   const { deploy, image } = model.services[key] ?? {};
   if (image === "process") return { key, obstacle: `${key} is a process, and has no volumes` };
   if (deploy?.labels?.[PIN_LABEL] === "false")

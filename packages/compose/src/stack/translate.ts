@@ -3,19 +3,19 @@ import type { ComposeModel, Project } from "../model/project.ts";
 import { noticeStoppingBackupTools } from "./backup-tools.ts";
 import { checkKeys } from "./check-keys.ts";
 import type { StackContext } from "./context.ts";
-import { Files } from "./files.ts";
-import { Folders } from "./folders/folders.ts";
-import { History } from "./folders/history.ts";
+import { StackFiles } from "./files.ts";
+import { ProjectFolders } from "./folders/folders.ts";
+import { MountHistory } from "./folders/history.ts";
 import { withPwdMounts } from "./folders/pwd-mounts.ts";
 import { buildersOf } from "./images.ts";
 import { noticeSharedIngress } from "./isolation.ts";
 import { KEYS } from "./keys.ts";
 import { NAME_LENGTH_MAX } from "./limits.ts";
 import { linksOf, networksOf } from "./networks.ts";
-import { locateRefusal, type Part } from "./refusals.ts";
-import { Report } from "./report.ts";
-import { serviceOf } from "./service.ts";
-import { Sources } from "./sources.ts";
+import { locateRefusal, type StackObject } from "./refusals.ts";
+import { Diagnostics } from "./diagnostics.ts";
+import { translateService } from "./service.ts";
+import { SourcePlaceholders } from "./sources.ts";
 import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
 import type { Deployed, Translation } from "./translation.ts";
@@ -28,8 +28,8 @@ import { withInheritedMounts } from "./volumes-from.ts";
  * @throws ComposeError `unsupported`, with a line for each key that a stack does not support.
  */
 export async function translateProject(given: Project, deployed?: Deployed): Promise<Translation> {
-  const root = new Report(withInheritedMounts(given));
-  const history = new History(given, deployed);
+  const root = new Diagnostics(withInheritedMounts(given));
+  const history = new MountHistory(given, deployed);
   const project = withInheritedMounts(await withPwdMounts(given, history, root));
   const { model } = project;
   checkKeys(model, KEYS, root);
@@ -39,9 +39,9 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
       .refuse(
         `${model.name} cannot be the name of a stack. Set \`name\` to at most ${NAME_LENGTH_MAX} characters that end with a letter or digit`,
       );
-  const sources = new Sources();
-  const files = new Files(project, root);
-  const folders = await Folders.decide(project, history, root);
+  const sources = new SourcePlaceholders();
+  const files = new StackFiles(project, root);
+  const folders = await ProjectFolders.decide(project, history, root);
   const stack: StackContext = {
     project,
     sources,
@@ -54,7 +54,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
     standbyLabels: standbyLabelsOf(project, folders, root),
     publishers: new Map(),
   };
-  const services: (Part & { readonly spec: StackServiceJson })[] = [];
+  const services: (StackObject & { readonly spec: StackServiceJson })[] = [];
   for (const [key, service] of sortedEntries(model.services)) {
     const name = serviceName(model.name, key);
     const report = root.at("services", key);
@@ -62,7 +62,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
       report.notice(`the service is called ${name}. Others still reach it as ${key}`);
     noticeStoppingBackupTools(service, report);
     const isProcess = service.image === "process";
-    const spec = await serviceOf({ ...stack, key, name, service, isProcess, report });
+    const spec = await translateService({ ...stack, key, name, service, isProcess, report });
     services.push({ kind: "service", name, spec, report });
   }
   noticeSharedIngress(services, (name) => !folders.history.hasService(name));

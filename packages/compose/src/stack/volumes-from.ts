@@ -1,22 +1,22 @@
 import type { Project } from "../model/project.ts";
 import type { Mount } from "../model/service.ts";
 import type { Path } from "../tree.ts";
-import type { Context } from "./context.ts";
+import type { ServiceContext } from "./context.ts";
 
 /** A mount of a service, with the place of the model that it was written in. */
-interface Written {
+interface LocatedMount {
   readonly mount: Mount;
   readonly path: Path;
 }
 
 /** The project in which the `volumes` of each service end with those that it gets by `volumes_from`. */
 export function withInheritedMounts(project: Project): Project {
-  const found = new Map<string, Written[]>();
+  const found = new Map<string, LocatedMount[]>();
   // The loader has refused services that depend on each other.
-  const mountsOf = (key: string): Written[] => {
+  const mountsOf = (key: string): LocatedMount[] => {
     if (found.has(key)) return found.get(key) ?? [];
     const { volumes = [], volumes_from: sources = [] } = project.model.services[key] ?? {};
-    const all: Written[] = volumes.map((mount, at) => ({
+    const all: LocatedMount[] = volumes.map((mount, at) => ({
       mount,
       path: ["services", key, "volumes", at],
     }));
@@ -49,7 +49,13 @@ export function withInheritedMounts(project: Project): Project {
 }
 
 /** Reports what `volumes_from` cannot share. An anonymous volume, or a `VOLUME` of an image, belongs to one replica. */
-export function checkVolumesFrom({ project, service, name, folders, report }: Context): void {
+export function checkVolumesFrom({
+  project,
+  service,
+  name,
+  folders,
+  report,
+}: ServiceContext): void {
   for (const [index, text] of (service.volumes_from ?? []).entries()) {
     const at = report.at("volumes_from", index);
     const [key = ""] = text.split(":");

@@ -1,11 +1,11 @@
 import { ComposeError, type Place } from "../errors.ts";
-import { checkDepth, type Reading } from "../reading.ts";
+import { checkDepth, type LoadContext } from "../load-context.ts";
 import { mapItems, mapValues, type Node } from "../tree.ts";
 
 /** Where references get their values. */
 export interface Variables {
   readonly lookup: (name: string) => string | undefined;
-  readonly reading: Reading;
+  readonly reading: LoadContext;
 }
 
 /** Replaces the references in all strings of a tree. Keys stay as they are. */

@@ -12,7 +12,7 @@ import {
 } from "yaml";
 import { ComposeError, type Place } from "../errors.ts";
 import { REPARSED_CHARACTERS_MAX } from "../limits.ts";
-import { checkDepth, type Reading } from "../reading.ts";
+import { checkDepth, type LoadContext } from "../load-context.ts";
 import type { Mapping, Node } from "../tree.ts";
 import { indentCutValue } from "./indent.ts";
 import { toTrees } from "./to-tree.ts";
@@ -28,7 +28,7 @@ export const SPECIAL_SPACE =
   "this line has a special space, as copied from a web page. Use plain spaces.";
 
 /** Parses the documents of a file. Compose merges them like several files. */
-export function parseYaml(original: string, file: string, reading: Reading): Mapping[] {
+export function parseYaml(original: string, file: string, reading: LoadContext): Mapping[] {
   let text = original;
   for (let parsed = 0; ; parsed += text.length) {
     const { tokens, placeAt } = tokenize(text, file, reading);
@@ -59,7 +59,7 @@ export function parseYaml(original: string, file: string, reading: Reading): Map
 function tokenize(
   text: string,
   file: string,
-  reading: Reading,
+  reading: LoadContext,
 ): { tokens: CST.Token[]; placeAt: (offset: number) => Place } {
   const lines = new LineCounter();
   lines.addNewLine(0);

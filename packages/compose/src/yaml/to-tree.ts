@@ -9,7 +9,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { ComposeError, type Place } from "../errors.ts";
-import type { Reading } from "../reading.ts";
+import type { LoadContext } from "../load-context.ts";
 import { isScalar, listOf, type Mapping, type Node, type Scalar, scalarOf } from "../tree.ts";
 import { readPlain } from "./scalars.ts";
 
@@ -29,7 +29,7 @@ const UNKNOWN_TAG =
 export function toTrees(
   documents: readonly Document.Parsed[],
   placeAt: (offset: number) => Place,
-  reading: Reading,
+  reading: LoadContext,
 ): Node[] {
   const converter = new Converter(placeAt, reading);
   return documents.map(({ contents, range }) =>
@@ -39,10 +39,10 @@ export function toTrees(
 
 class Converter {
   readonly #placeAt: (offset: number) => Place;
-  readonly #reading: Reading;
+  readonly #reading: LoadContext;
   readonly #anchors = new Map<string, Node>();
 
-  constructor(placeAt: (offset: number) => Place, reading: Reading) {
+  constructor(placeAt: (offset: number) => Place, reading: LoadContext) {
     this.#placeAt = placeAt;
     this.#reading = reading;
   }

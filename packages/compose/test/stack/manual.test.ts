@@ -1,9 +1,9 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { KEYS, type Table } from "../../src/stack/keys.ts";
+import { KEYS, type KeyRules } from "../../src/stack/keys.ts";
 
 /** Each key with its path, without that of `services`, and what the manual must say about it. */
-function* rowsOf(table: Table, prefix = ""): Generator<[key: string, text: string]> {
+function* rowsOf(table: KeyRules, prefix = ""): Generator<[key: string, text: string]> {
   for (const [key, { result, text, keys, each }] of Object.entries(table)) {
     const path = prefix + key;
     yield [path, result === "done" ? text : `**${result}**: ${text}`];

@@ -62,7 +62,7 @@ export function archiveEntryOf({ name, path, stats }: FolderEntry): ArchiveEntry
 }
 
 /** Streams a tar archive. Files are read only as fast as the stream is consumed. */
-export async function* archiveOf(entries: readonly ArchiveEntry[]): AsyncGenerator<Uint8Array> {
+export async function* streamArchive(entries: readonly ArchiveEntry[]): AsyncGenerator<Uint8Array> {
   const archive = pack();
   const fill = async (): Promise<void> => {
     for (const entry of entries) await add(archive, entry);

@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { PACK_FROM_BYTES } from "../limits.ts";
 import type { BlobReference } from "./names.ts";
-import type { Packer } from "./packing.ts";
+import type { LayerPacker } from "./layer-packer.ts";
 import { withProgress } from "./progress.ts";
-import type { Shipment } from "./shipment.ts";
+import type { ShipContext } from "./ship-context.ts";
 
 const MANIFEST_TYPE = "application/vnd.oci.image.manifest.v1+json";
 
@@ -44,11 +44,11 @@ interface UploadSubject {
 
 /** Uploads one image or bundle to the managers' image store. A dry run treats every blob as already stored. */
 export class ArtifactUpload {
-  readonly #shipment: Shipment;
+  readonly #shipment: ShipContext;
   readonly #subject: UploadSubject;
-  #packer: Promise<Packer | undefined> | undefined;
+  #packer: Promise<LayerPacker | undefined> | undefined;
 
-  constructor(shipment: Shipment, subject: UploadSubject) {
+  constructor(shipment: ShipContext, subject: UploadSubject) {
     this.#shipment = shipment;
     this.#subject = subject;
   }
@@ -102,14 +102,14 @@ export class ArtifactUpload {
     return manifest;
   }
 
-  #packerFor(bytes: number): Promise<Packer | undefined> | undefined {
+  #packerFor(bytes: number): Promise<LayerPacker | undefined> | undefined {
     const shipment = this.#shipment;
     if (shipment.dryRun || bytes < PACK_FROM_BYTES) return undefined;
     const { layers, running } = this.#subject;
     // After a first deployment that has failed, nothing runs. But the managers keep its upload for a day.
     const last = shipment.cache.get(this.#lastKey());
     const bases = running.length > 0 || last === undefined ? running : [last.digest];
-    return (this.#packer ??= import("./packing.ts").then(({ openPacker }) =>
+    return (this.#packer ??= import("./layer-packer.ts").then(({ openPacker }) =>
       openPacker(shipment, bases, layers),
     ));
   }

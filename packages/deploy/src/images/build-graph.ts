@@ -1,7 +1,7 @@
 // Which builds of a project use the images of other builds.
 import { codeOf } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
-import { imagesOfBuild } from "./build-with-engine.ts";
+import { readDockerfileImages } from "./build-with-engine.ts";
 import type { BuildSource } from "./engines.ts";
 import { isSameTag } from "./image-names.ts";
 import { repositoryOf } from "./ship-image.ts";
@@ -20,7 +20,7 @@ export interface BuildNode {
  *
  * @throws Error if the dependencies form a cycle.
  */
-export async function buildGraphOf(
+export async function loadBuildGraph(
   source: BuildSource,
   all: readonly BuildSource[],
   dependents: readonly BuildSource[] = [],
@@ -36,7 +36,7 @@ export async function buildGraphOf(
     // A build may extend the image whose name it then takes.
     const base = produces(source, name) ? undefined : all.find((each) => produces(each, name));
     if (base === undefined) externalImages.push(name);
-    else bases.set(name, await buildGraphOf(base, all, path));
+    else bases.set(name, await loadBuildGraph(base, all, path));
   }
   return { source, bases, externalImages };
 }
@@ -63,7 +63,7 @@ function produces({ name, aliases = [] }: BuildSource, image: string): boolean {
 
 async function namesUsedBy(build: Build): Promise<string[]> {
   const contexts = Object.entries(build.additional_contexts ?? {});
-  const images = await imagesOfBuild(build).catch((error: unknown) => {
+  const images = await readDockerfileImages(build).catch((error: unknown) => {
     // The builder reports a missing Dockerfile.
     if (codeOf(error) === "ENOENT") return [];
     throw error;

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
-import { dockerContext } from "./docker-program.ts";
+import { dockerContext } from "./docker-cli.ts";
 import type { ImageShipment } from "./engines.ts";
 
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */

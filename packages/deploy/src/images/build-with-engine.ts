@@ -4,18 +4,18 @@ import { join, resolve } from "node:path";
 import { pipeline } from "node:stream";
 import { createGzip } from "node:zlib";
 import type { Build } from "@waggle/compose";
-import { archiveEntryOf, archiveOf, listFolder } from "../artifacts/archive.ts";
+import { archiveEntryOf, streamArchive, listFolder } from "../artifacts/archive.ts";
 import { readIgnoreFile } from "../artifacts/dockerignore.ts";
 import { STORED_IMAGE_HOST } from "../artifacts/names.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
-import { accountsFor, loginsHeader } from "./build-logins.ts";
+import { loadBuildCredentials, loginsHeader } from "./build-credentials.ts";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { createTraceReader } from "./buildkit-trace.ts";
 import { credentialsFor } from "./credentials.ts";
-import { proxyArguments } from "./docker-program.ts";
+import { proxyArguments } from "./docker-cli.ts";
 import { imagesOf } from "./dockerfile-images.ts";
-import { type ImageShipment, type Engine, inspectImage, messagesOf } from "./engines.ts";
-import { hasOwnBase, provideBases, requiringBuiltBases } from "./own-bases.ts";
+import { type ImageShipment, type Engine, inspectImage, readMessages } from "./engines.ts";
+import { hasLocalBase, pullBaseImages, requiringBuiltBases } from "./local-base-images.ts";
 
 /** The classic builder, or BuildKit. */
 type Builder =
@@ -61,7 +61,7 @@ export async function buildWithEngine(
   const { dockerfile, name, content } = await contextOf(plan.build);
   const args = { ...(await proxyArguments(env, engine.host)), ...argumentsOf(plan.build) };
   const images = imagesOf(dockerfile, args);
-  const accounts = await accountsFor(shipment, engine, images);
+  const accounts = await loadBuildCredentials(shipment, engine, images);
   const headers = {
     "content-type": "application/x-tar",
     "x-registry-config": loginsHeader(accounts),
@@ -75,11 +75,11 @@ export async function buildWithEngine(
     return followBuild(engine, followed, engine.api.stream("POST", `/build?${query}`, options));
   };
   if (!NEEDS_BUILDKIT.test(dockerfile)) return build({ version: 1 });
-  const hasOwn = await hasOwnBase(shipment, engine, plan, images);
+  const hasOwn = await hasLocalBase(shipment, engine, plan, images);
   const logins = await Promise.all(images.map((image) => credentialsFor(image, env)));
   // BuildKit of Engine 20.10 does not reach all private registries that the Engine does, such as some without TLS.
   const pullsFirst = hasOwn || logins.some((login) => login !== undefined);
-  if (pullsFirst) await provideBases(shipment, engine, plan, images);
+  if (pullsFirst) await pullBaseImages(shipment, engine, plan, images);
   const buildKit = { version: 2, ...(pullsFirst && { pull: false }) } as const;
   if (hasOwn) return build(buildKit, await requiringBuiltBases(shipment, engine, plan));
   const { withSession } = await import("./buildkit-session.ts");
@@ -97,14 +97,14 @@ async function followBuild(
   const ids: string[] = [];
   let lastStep: string | undefined;
   try {
-    for await (const { stream = "", aux } of messagesOf(answer)) {
+    for await (const { stream = "", aux } of readMessages(answer)) {
       plan.onOutput(typeof aux === "string" ? readTrace(Buffer.from(aux, "base64")) : stream);
       if (typeof aux === "object" && aux.ID !== undefined) ids.push(aux.ID);
       lastStep = STEP_RESULT.exec(stream)?.[1] ?? lastStep;
     }
   } finally {
     // A failed build leaves the image of its last good step.
-    if (engine.host === undefined) await nameForRemoval(engine, plan, [...ids, lastStep]);
+    if (engine.host === undefined) await tagForCleanup(engine, plan, [...ids, lastStep]);
   }
   const id = ids.at(-1);
   if (id === undefined) throw new Error("the Engine ended the build without an image");
@@ -112,7 +112,7 @@ async function followBuild(
 }
 
 /** Tags images for garbage collection. A node removes an unused image after a day if all its tags belong to the managers' image store. */
-async function nameForRemoval(
+async function tagForCleanup(
   engine: Engine,
   { tags: [own] }: BuildPlan,
   ids: readonly (string | undefined)[],
@@ -129,7 +129,7 @@ async function nameForRemoval(
 }
 
 /** The images that the Dockerfile names. That of a remote context is unknown. */
-export async function imagesOfBuild(build: Build): Promise<string[]> {
+export async function readDockerfileImages(build: Build): Promise<string[]> {
   if (isRemote(build.context)) return [];
   return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build), build.target);
 }
@@ -155,7 +155,7 @@ async function contextOf(
   const files = await listFolder(context, rules);
   const listed = files.find(({ path, stats }) => path === file && stats.isFile());
   if (inline === undefined && listed !== undefined)
-    return { dockerfile, name: listed.name, content: archiveOf(files.map(archiveEntryOf)) };
+    return { dockerfile, name: listed.name, content: streamArchive(files.map(archiveEntryOf)) };
   // The classic builder keeps both out of `COPY .` if they are ignored. BuildKit takes an uploaded context as it is.
   const ignore = {
     header: { name: ".dockerignore" },
@@ -166,7 +166,7 @@ async function contextOf(
     { header: { name: SENT_DOCKERFILE }, content: dockerfile },
     ...(NEEDS_BUILDKIT.test(dockerfile) ? [] : [ignore]),
   ];
-  return { dockerfile, name: SENT_DOCKERFILE, content: archiveOf(entries) };
+  return { dockerfile, name: SENT_DOCKERFILE, content: streamArchive(entries) };
 }
 
 function queryOf(

@@ -1,9 +1,9 @@
 import { type ContainerSpecJson, isClientError } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
 import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
-import type { Platform } from "../artifacts/shipment.ts";
+import type { Platform } from "../artifacts/ship-context.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
-import { lookUpImage } from "./ask-registry.ts";
+import { lookUpImage } from "./registry-lookup.ts";
 import { type ImageShipment, pullImage } from "./engines.ts";
 
 export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
@@ -51,7 +51,7 @@ async function store(
   platform: string,
 ): Promise<ImageCopy> {
   const { builders, client, signal } = shipment;
-  const { fetchLayers, withWholeImage } = await import("./whole-image.ts");
+  const { fetchLayers, withCompleteImage } = await import("./complete-image.ts");
   const manager = await builders.manager();
   if (manager !== undefined) {
     const headers = { "x-registry-auth": registryAuth };
@@ -71,7 +71,7 @@ async function store(
     );
   await pullImage(engine, image, { registryAuth, platform, signal });
   const { shipImage } = await import("./ship-image.ts");
-  return withWholeImage(shipment, { engine, image, platform }, async (found) => {
+  return withCompleteImage(shipment, { engine, image, platform }, async (found) => {
     const stored = await shipImage(shipment, image.replace(/^[^@]*\/|[:@].*/g, ""), engine, found);
     return { Image: image, Digest: stored.replace(/.*@/, ""), Architecture: found.Architecture };
   });

@@ -1,6 +1,6 @@
 // Finds the registry credentials that the `docker` command would use.
 import type { Environment } from "@waggle/client/internal";
-import { askProgram, type DockerConfig, parseObject, readDockerConfig } from "./docker-program.ts";
+import { runProgram, type DockerConfig, parseObject, readDockerConfig } from "./docker-cli.ts";
 
 /** The name under which `docker login` stores the account of Docker Hub. */
 const DOCKER_HUB = "https://index.docker.io/v1/";
@@ -22,7 +22,7 @@ export function credentialsFor(image: string, env: Environment): Promise<Credent
 export async function allCredentials(env: Environment): Promise<Credentials[]> {
   const { auths, credHelpers, credsStore = "" } = await readDockerConfig(env);
   const stored =
-    credsStore === "" ? "{}" : await askProgram([`docker-credential-${credsStore}`, "list"], env);
+    credsStore === "" ? "{}" : await runProgram([`docker-credential-${credsStore}`, "list"], env);
   const keys = Object.keys({ ...auths, ...credHelpers, ...parseObject(stored), ...authsOf(env) });
   const registries = [...new Set(keys.map(registryOf))];
   const accounts = await Promise.all(registries.map((each) => credentialsAt(each, env)));
@@ -44,7 +44,7 @@ async function credentialsAt(
   const config = await readDockerConfig(env);
   const helper = config.credHelpers?.[serveraddress] ?? config.credsStore ?? "";
   if (helper === "") return findIn(config.auths, serveraddress);
-  const answer = await askProgram([`docker-credential-${helper}`, "get"], env, serveraddress);
+  const answer = await runProgram([`docker-credential-${helper}`, "get"], env, serveraddress);
   const { Username: username = "", Secret: password = "" } =
     parseObject<Record<string, string>>(answer);
   if (password === "") return undefined;

@@ -7,10 +7,10 @@ import { type ClientOptions, createClient, isClientError } from "@waggle/client"
 import type { Environment } from "@waggle/client/internal";
 import type { Source } from "@waggle/compose/stack";
 import type { DeployClient } from "../deploy-client.ts";
-import type { Shipment } from "../artifacts/shipment.ts";
+import type { ShipContext } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
-import { DOCKER_ANSWER_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
-import { askProgram, dockerHost } from "./docker-program.ts";
+import { DOCKER_RESPONSE_TIMEOUT_MS, ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
+import { runProgram, dockerHost } from "./docker-cli.ts";
 
 /** A Docker Engine that can build and export images. */
 export interface Engine {
@@ -62,7 +62,9 @@ export async function findLocalEngine(env: Environment): Promise<Engine | undefi
 
 /** The Engine at a socket, or behind the socket of a node. */
 async function engineAt(api: DeployClient, mayShareLoopback = false): Promise<Engine | undefined> {
-  const version = await api.version({ timeoutMs: DOCKER_ANSWER_TIMEOUT_MS }).catch(() => undefined);
+  const version = await api
+    .version({ timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS })
+    .catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
   const components = version?.Components?.map(({ Name }) => Name) ?? [];
   // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
@@ -96,7 +98,7 @@ interface EngineMessage {
  *
  * @throws the error that a message reports.
  */
-export async function* messagesOf(
+export async function* readMessages(
   answer: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<EngineMessage> {
   const input = Readable.from(answer);
@@ -133,7 +135,7 @@ export async function pullImage(
     signal,
     timeoutMs: ENGINE_WORK_TIMEOUT_MS,
   };
-  await finished(Readable.from(messagesOf(api.stream("POST", path, options))).resume());
+  await finished(Readable.from(readMessages(api.stream("POST", path, options))).resume());
 }
 
 /** Whether two platforms are equal, apart from a variant such as `v8`. */
@@ -193,8 +195,8 @@ export interface Builders {
 
 export type BuildSource = Extract<Source, { kind: "build" }>;
 
-/** A `Shipment` with the Engines that build and export its images. */
-export interface ImageShipment extends Shipment {
+/** A `ShipContext` with the Engines that build and export its images. */
+export interface ImageShipment extends ShipContext {
   readonly builders: Builders;
   /** The builds that have started, by source and Engine. Each resolves to a name of its image. */
   readonly builds: Map<string, Promise<string>>;
@@ -212,14 +214,14 @@ export function createBuilders({ client, env }: Deployment): Builders {
     allowsBuildx,
     hasBuildx: async () =>
       allowsBuildx &&
-      (await (buildx ??= askProgram(["docker", "buildx", "version"], env))) !== undefined,
-    platforms: () => (platforms ??= platformsOfNodes(client)),
+      (await (buildx ??= runProgram(["docker", "buildx", "version"], env))) !== undefined,
+    platforms: () => (platforms ??= listNodePlatforms(client)),
     close: async () => (await local)?.api.close(),
   };
 }
 
 /** The platforms on which the nodes run containers, the most frequent first. */
-async function platformsOfNodes(client: DeployClient): Promise<readonly string[]> {
+async function listNodePlatforms(client: DeployClient): Promise<readonly string[]> {
   const counts = new Map<string, number>();
   for (const { Description } of await client.nodes.list()) {
     const { OS = "", Architecture = "" } = Description.Platform ?? {};

@@ -1,6 +1,6 @@
 // What a task's spec says about its image, apart from the name.
 import type { TaskSpecJson } from "@waggle/client";
-import type { Platform } from "../artifacts/shipment.ts";
+import type { Platform } from "../artifacts/ship-context.ts";
 import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
 import type { ImageShipment } from "./engines.ts";
 

@@ -10,7 +10,7 @@ import type { DigestCache } from "../artifacts/digest-cache.ts";
 import type { BlobReference } from "../artifacts/names.ts";
 import { type ArtifactUpload, type Descriptor, LAYER_TYPE } from "../artifacts/upload.ts";
 import { LARGE_LAYER_BYTES } from "../limits.ts";
-import { IncompleteImage } from "./whole-image.ts";
+import { IncompleteImage } from "./complete-image.ts";
 
 const GZIP = "1f8b";
 const ZSTD = "28b52ffd";

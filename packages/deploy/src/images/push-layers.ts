@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onAbort } from "@waggle/client/internal";
-import type { Shipment } from "../artifacts/shipment.ts";
+import type { ShipContext } from "../artifacts/ship-context.ts";
 import { PUSH_TIMEOUT_MS } from "../limits.ts";
 import { encodeHeader } from "./credentials.ts";
 import type { Engine, EngineImage } from "./engines.ts";
@@ -16,7 +16,7 @@ import type { ImageLayers } from "./image-layers.ts";
  * Never rejects. An Engine in a virtual machine cannot reach the port; the layers then stay incomplete.
  */
 export async function pushLayers(
-  { signal }: Shipment,
+  { signal }: ShipContext,
   { api }: Engine,
   image: EngineImage,
   layers: ImageLayers,

@@ -1,7 +1,7 @@
 import type { Source } from "@waggle/compose/stack";
 import { storedImageDigest } from "../artifacts/names.ts";
-import type { Shipment } from "../artifacts/shipment.ts";
-import { type Answer, lookUpImage } from "./ask-registry.ts";
+import type { ShipContext } from "../artifacts/ship-context.ts";
+import { type RegistryLookup, lookUpImage } from "./registry-lookup.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
 import {
   type Engine,
@@ -28,12 +28,12 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   // With a login, the managers would pull the image for their copy.
   const credentials = pullPolicy === "never" ? undefined : await credentialsFor(image, env);
   const registryAuth = credentials && encodeHeader(credentials);
-  const pulled = (reference: string, answer?: Answer): string => {
+  const pulled = (reference: string, answer?: RegistryLookup): string => {
     if (registryAuth !== undefined) shipment.onRegistryAuth?.(reference, registryAuth);
     if (answer && "digest" in answer) shipment.onPlatforms?.(reference, answer.platforms);
     return reference;
   };
-  const ask = async (): Promise<Answer> =>
+  const ask = async (): Promise<RegistryLookup> =>
     pullPolicy === "never"
       ? { isAbsent: true, why: "pull_policy is never" }
       : lookUpImage(shipment, image, registryAuth);
@@ -85,7 +85,7 @@ async function managerKeepsOwn(
 
 /** The image that the tag currently resolves to in the stack: in the source's own service, or else in another one. */
 function currentImageOf(
-  { running, currentImages = [] }: Shipment,
+  { running, currentImages = [] }: ShipContext,
   { name, image }: ImageSource,
 ): string | undefined {
   const hasTag = (other: string): boolean => isSameTag(other, image);
@@ -107,9 +107,9 @@ async function shipLocal(
   const { name, image, platform } = source;
   const engine = await shipment.builders.local();
   if (engine === undefined || (await findImage(engine, image)) === undefined) return undefined;
-  const { IncompleteImage, withWholeImage } = await import("./whole-image.ts");
+  const { IncompleteImage, withCompleteImage } = await import("./complete-image.ts");
   const ship = (found: EngineImage) => shipIfRunnable(shipment, source, engine, found);
-  return withWholeImage(shipment, { engine, image, platform }, ship).catch((error: unknown) => {
+  return withCompleteImage(shipment, { engine, image, platform }, ship).catch((error: unknown) => {
     // This Engine may be that of the node, which can run the image. But an earlier upload would hide it.
     const isUploaded = storedImageDigest(currentImageOf(shipment, source) ?? "") !== undefined;
     if (!(error instanceof IncompleteImage) || isUploaded) throw error;

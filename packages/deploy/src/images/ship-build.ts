@@ -1,6 +1,6 @@
 import { messageOf } from "@waggle/client/internal";
 import { BUILD_OUTPUT_CHARS_MAX, BUILD_PROGRESS_INTERVAL_MS } from "../limits.ts";
-import { buildGraphOf, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
+import { loadBuildGraph, type BuildNode, buildsIn, contextsOf } from "./build-graph.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { buildWithBuildx } from "./build-with-buildx.ts";
 import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
@@ -11,9 +11,9 @@ import {
   inspectImage,
   isSamePlatform,
 } from "./engines.ts";
-import { provideBases } from "./own-bases.ts";
+import { pullBaseImages } from "./local-base-images.ts";
 import { repositoryOf, shipImage, shipLayers } from "./ship-image.ts";
-import { withWholeImage } from "./whole-image.ts";
+import { withCompleteImage } from "./complete-image.ts";
 
 /** The line of buildx for the last step in the image store of containerd. */
 const UNPACKING = /^#\d+ unpacking to /m;
@@ -22,7 +22,7 @@ const UNPACKING = /^#\d+ unpacking to /m;
 const LOST_SNAPSHOT = /failed to prepare extraction snapshot .* does not exist/;
 
 /** Where an image is built, and for which platform. */
-interface BuildOrder {
+interface BuildRequest {
   readonly node: BuildNode;
   readonly engine: Engine;
   readonly platform: string | undefined;
@@ -33,7 +33,7 @@ interface BuildOrder {
 /** Builds an image, stores it on the managers, and returns its name there. */
 export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
   const all = shipment.projectSources?.filter((each) => each.kind === "build") ?? [];
-  const node = await buildGraphOf(source, all);
+  const node = await loadBuildGraph(source, all);
   const order = await orderFor(shipment, node);
   const { engine } = order;
   let ahead: Promise<unknown> | undefined;
@@ -45,12 +45,12 @@ export async function shipBuild(shipment: ImageShipment, source: BuildSource): P
   };
   const built = await buildOnce(shipment, { ...order, onUnpacking }).finally(() => ahead);
   const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
-  return withWholeImage(shipment, { ...order, image: built, sources }, (image) =>
+  return withCompleteImage(shipment, { ...order, image: built, sources }, (image) =>
     shipImage(shipment, source.name, engine, image),
   );
 }
 
-async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<BuildOrder> {
+async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<BuildRequest> {
   const { builders, notify } = shipment;
   const { source } = node;
   const [platform, local] = await Promise.all([platformFor(shipment, source), builders.local()]);
@@ -77,14 +77,14 @@ async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<Build
 }
 
 /** Builds an image once in each Engine, and resolves to a name of it there. */
-function buildOnce(shipment: ImageShipment, order: BuildOrder): Promise<string> {
+function buildOnce(shipment: ImageShipment, order: BuildRequest): Promise<string> {
   const key = `${order.node.source.name} ${order.engine.host}`;
   const built = shipment.builds.get(key) ?? runBuild(shipment, order);
   shipment.builds.set(key, built);
   return built;
 }
 
-async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<string> {
+async function runBuild(shipment: ImageShipment, order: BuildRequest): Promise<string> {
   await buildBases(shipment, order);
   const { node, engine, platform, onUnpacking } = order;
   const { name, build, image } = node.source;
@@ -105,7 +105,7 @@ async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<str
     };
     if (node.bases.size > 0 && build.pull) {
       // The builder would also replace the new base with the registry's.
-      await provideBases(shipment, engine, plan, node.externalImages);
+      await pullBaseImages(shipment, engine, plan, node.externalImages);
       plan = { ...plan, build: { ...plan.build, pull: false } };
     }
     if (!onManager && builders.allowsBuildx) {
@@ -122,7 +122,7 @@ async function runBuild(shipment: ImageShipment, order: BuildOrder): Promise<str
 }
 
 /** Gives the Engine the images of the other services that a build uses, under the names that it expects. */
-async function buildBases(shipment: ImageShipment, { node, engine }: BuildOrder): Promise<void> {
+async function buildBases(shipment: ImageShipment, { node, engine }: BuildRequest): Promise<void> {
   for (const [repo, base] of node.bases) {
     const platform = await platformFor(shipment, base.source);
     const image = await buildOnce(shipment, { node: base, engine, platform });

@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { extract } from "tar-stream";
 import { type BlobReference, storedImageDigest, storedImageName } from "../artifacts/names.ts";
-import type { Shipment } from "../artifacts/shipment.ts";
+import type { ShipContext } from "../artifacts/ship-context.ts";
 import { ArtifactUpload } from "../artifacts/upload.ts";
 import { ENGINE_WORK_TIMEOUT_MS, PUSH_FROM_BYTES } from "../limits.ts";
 import type { Engine, EngineImage } from "./engines.ts";
@@ -41,7 +41,7 @@ export function repositoryOf(name: string): string {
 
 /** Copies an image of an Engine to the managers' image store, and returns its name there. An unchanged image is not read. */
 export async function shipImage(
-  shipment: Shipment,
+  shipment: ShipContext,
   name: string,
   engine: Engine,
   image: EngineImage,
@@ -56,7 +56,7 @@ export async function shipImage(
 
 /** Uploads the layers that the manager lacks. A second call finds them there. */
 export async function shipLayers(
-  shipment: Shipment,
+  shipment: ShipContext,
   name: string,
   engine: Engine,
   image: EngineImage,
@@ -106,7 +106,7 @@ const MAY_BE_LAYER = /^(?:blobs\/sha256\/[\da-f]{64}|[\da-f]{64}(?:\/layer)?\.ta
 
 /** Reads the archive of `docker save` until it has had all layers. Its list of contents comes last, so they are recognised by their digests. */
 async function saveLayers(
-  { signal }: Shipment,
+  { signal }: ShipContext,
   { api }: Engine,
   image: EngineImage,
   layers: ImageLayers,

@@ -2,9 +2,14 @@ import type { FolderVolume } from "@waggle/compose/stack";
 import type { DeployClient } from "../deploy-client.ts";
 import type { Deployment } from "../deployment.ts";
 import { findLocalEngine } from "../images/engines.ts";
-import { createHolder, packHolder, removeHolder, writersOf } from "./local-engine.ts";
+import {
+  createHelperContainer,
+  archiveFromHelper,
+  removeHelperContainer,
+  findWriters,
+} from "./local-engine.ts";
 import { packWithTar } from "./pack-with-tar.ts";
-import type { Survey } from "./survey.ts";
+import type { FolderScan } from "./folder-scan.ts";
 
 /** The size of the archive's tail that is held back, which exceeds any tar trailer. It is sent only once the archive is known to be complete, so a node rejects an incomplete one. */
 const HELD_BYTES = 32 * 1024;
@@ -27,19 +32,19 @@ export class FolderReader {
   }
 
   /** Returns the size of the files. @throws Error if the folder cannot be copied now. */
-  async measure(folder: FolderVolume, survey: Survey): Promise<number> {
+  async measure(folder: FolderVolume, scan: FolderScan): Promise<number> {
     await this.#requireNoWriter(folder);
-    if (survey.unreadable === undefined) return survey.bytes;
+    if (scan.unreadable === undefined) return scan.bytes;
     let bytes = 0;
-    for await (const part of await this.#pack(folder, survey)) bytes += part.length;
+    for await (const part of await this.#pack(folder, scan)) bytes += part.length;
     return bytes;
   }
 
   /** Streams a tar archive of the folder, including its root. The trailer is sent only if no container wrote to the folder before or after. */
-  async *read(folder: FolderVolume, survey: Survey): AsyncGenerator<Uint8Array> {
+  async *read(folder: FolderVolume, scan: FolderScan): AsyncGenerator<Uint8Array> {
     await this.#requireNoWriter(folder);
     let held = Buffer.alloc(0);
-    for await (const part of await this.#pack(folder, survey)) {
+    for await (const part of await this.#pack(folder, scan)) {
       const all = Buffer.concat([held, part]);
       held = all.subarray(-HELD_BYTES);
       if (all.length > HELD_BYTES) yield all.subarray(0, -HELD_BYTES);
@@ -53,11 +58,14 @@ export class FolderReader {
     this.#closed.abort();
     const engine = await this.#engine;
     if (engine === undefined) return;
-    for (const id of this.#holders) await removeHolder(engine, id);
+    for (const id of this.#holders) await removeHelperContainer(engine, id);
     engine.close();
   }
 
-  async #pack(folder: FolderVolume, { unreadable }: Survey): Promise<AsyncIterable<Uint8Array>> {
+  async #pack(
+    folder: FolderVolume,
+    { unreadable }: FolderScan,
+  ): Promise<AsyncIterable<Uint8Array>> {
     if (unreadable === undefined) return packWithTar(folder, this.#deployment);
     const engine = await this.#localEngine();
     if (engine !== undefined) return this.#packWithEngine(engine, folder);
@@ -76,14 +84,14 @@ export class FolderReader {
     const { signal, emit } = this.#deployment;
     const message = "reading through the Docker Engine of this machine";
     emit({ type: "notice", subject: folder.shown, message });
-    const holderId = await createHolder(engine, folder);
+    const holderId = await createHelperContainer(engine, folder);
     this.#holders.push(holderId);
-    return packHolder(engine, holderId, AbortSignal.any([signal, this.#closed.signal]));
+    return archiveFromHelper(engine, holderId, AbortSignal.any([signal, this.#closed.signal]));
   }
 
   async #requireNoWriter({ path, shown }: FolderVolume): Promise<void> {
     const engine = await this.#localEngine();
-    const writers = engine === undefined ? [] : await writersOf(engine, path, this.#project);
+    const writers = engine === undefined ? [] : await findWriters(engine, path, this.#project);
     if (writers.length === 0) return;
     throw new Error(
       `the container ${writers.join(", ")} runs on this machine with ${shown} mounted, so a copy could be damaged.` +

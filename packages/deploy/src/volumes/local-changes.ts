@@ -2,7 +2,7 @@ import type { FolderVolume } from "@waggle/compose/stack";
 import { type DigestCache, openDigestCache } from "../artifacts/digest-cache.ts";
 import type { Deployment } from "../deployment.ts";
 import { FOLDER_COMPARED_ENTRIES_MAX } from "../limits.ts";
-import { type Survey, surveyFolder } from "./survey.ts";
+import { type FolderScan, scanFolder } from "./folder-scan.ts";
 
 /**
  * Detects folders whose files the volume did not get. This user's cache remembers each state of a folder that has filled
@@ -17,25 +17,25 @@ export class LocalChanges {
   }
 
   /** Records the current state of a folder that seeds its volume. */
-  async note({ name, path }: FolderVolume): Promise<Survey | undefined> {
-    const survey = await surveyFolder(path, this.#deployment.signal, FOLDER_COMPARED_ENTRIES_MAX);
-    if (survey?.hasFiles !== true) return undefined;
-    this.#seen.set(keyOf(name, survey.fingerprint), survey.fingerprint);
-    return survey;
+  async note({ name, path }: FolderVolume): Promise<FolderScan | undefined> {
+    const scan = await scanFolder(path, this.#deployment.signal, FOLDER_COMPARED_ENTRIES_MAX);
+    if (scan?.hasFiles !== true) return undefined;
+    this.#seen.set(keyOf(name, scan.fingerprint), scan.fingerprint);
+    return scan;
   }
 
   /** Reports each folder that is not in a known state. */
   async report(folders: readonly FolderVolume[]): Promise<void> {
     let cache: DigestCache | undefined;
     for (const folder of folders) {
-      const survey = await this.note(folder);
-      if (survey === undefined) continue;
+      const scan = await this.note(folder);
+      if (scan === undefined) continue;
       cache ??= await openDigestCache(this.#deployment.env);
-      if (cache.get(keyOf(folder.name, survey.fingerprint)) !== undefined) continue;
+      if (cache.get(keyOf(folder.name, scan.fingerprint)) !== undefined) continue;
       this.#deployment.emit({
         type: "folder-changed",
         folder,
-        needsRoot: survey.unreadable !== undefined,
+        needsRoot: scan.unreadable !== undefined,
       });
     }
   }

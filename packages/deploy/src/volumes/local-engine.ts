@@ -4,9 +4,9 @@ import { Readable } from "node:stream";
 import { isClientError } from "@waggle/client";
 import type { FolderVolume } from "@waggle/compose/stack";
 import type { DeployClient } from "../deploy-client.ts";
-import { DOCKER_ANSWER_TIMEOUT_MS } from "../limits.ts";
+import { DOCKER_RESPONSE_TIMEOUT_MS } from "../limits.ts";
 
-const ANSWER = { timeoutMs: DOCKER_ANSWER_TIMEOUT_MS };
+const ANSWER = { timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS };
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);
 
@@ -17,7 +17,7 @@ interface ListedContainer {
 }
 
 /** The names of the running containers that can write to the folder. */
-export async function writersOf(
+export async function findWriters(
   engine: DeployClient,
   folder: string,
   project: string,
@@ -52,7 +52,7 @@ function nameOf({ Names: [name = ""] }: ListedContainer): string {
 }
 
 /** Creates a container that only mounts the folder, and is never started. Resolves to its id. */
-export async function createHolder(
+export async function createHelperContainer(
   engine: DeployClient,
   { path, file = "" }: FolderVolume,
 ): Promise<string> {
@@ -70,7 +70,7 @@ export async function createHolder(
 }
 
 /** Archives the folder that a helper container mounts. The archive has no extended attributes. */
-export function packHolder(
+export function archiveFromHelper(
   engine: DeployClient,
   id: string,
   signal: AbortSignal,
@@ -82,7 +82,7 @@ export function packHolder(
 }
 
 /** Removes a helper container. Never rejects. */
-export async function removeHolder(engine: DeployClient, id: string): Promise<void> {
+export async function removeHelperContainer(engine: DeployClient, id: string): Promise<void> {
   await engine.request("DELETE", `/containers/${id}`, ANSWER).catch(() => undefined);
 }
 

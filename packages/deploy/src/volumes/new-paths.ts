@@ -2,10 +2,10 @@ import { posix } from "node:path";
 import type { StackPlanJson } from "@waggle/client";
 import type { Project } from "@waggle/compose";
 import type { Deployment } from "../deployment.ts";
-import { surveyFolder } from "./survey.ts";
+import { scanFolder } from "./folder-scan.ts";
 
 /** How many entries are scanned to tell whether a folder contains more than Git placeholder files. */
-const ENTRIES_LOOKED_AT = 4;
+const SCANNED_ENTRIES_MAX = 4;
 
 /** Chooses those missing paths of the plan that the nodes create, as Compose does. Reports the others. */
 export async function chooseNewPaths(
@@ -22,7 +22,7 @@ export async function chooseNewPaths(
     const notify = (message: string): void => emit({ type: "notice", subject: path, message });
     if (required.includes(path))
       notify("a node lacks this path, and `create_host_path` is false. Create it on the nodes");
-    else if ((await surveyFolder(path, signal, ENTRIES_LOOKED_AT))?.hasFiles === true)
+    else if ((await scanFolder(path, signal, SCANNED_ENTRIES_MAX))?.hasFiles === true)
       notify(
         "only this machine has files there, so no node creates an empty folder. Copy the files to a node, or mount them by a relative path",
       );

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { dirname } from "node:path";
 import type { FolderVolume } from "@waggle/compose/stack";
 import type { Deployment } from "../deployment.ts";
-import { askProgram } from "../images/docker-program.ts";
+import { runProgram } from "../images/docker-cli.ts";
 
 const GNU_OPTIONS = ["--format=posix", "--acls", "--xattrs", "--xattrs-exclude=security.selinux"];
 
@@ -18,7 +18,7 @@ export async function* packWithTar(
 ): AsyncGenerator<Uint8Array> {
   // A user's TAR_OPTIONS could leave out files.
   const tarEnv = { PATH: env["PATH"], COPYFILE_DISABLE: "1" };
-  const options = optionsFor((await askProgram(["tar", "--version"], tarEnv)) ?? "");
+  const options = optionsFor((await runProgram(["tar", "--version"], tarEnv)) ?? "");
   // The mounted file may be a link.
   const content = file === undefined ? ["-C", path, "."] : ["-h", "-C", dirname(path), `./${file}`];
   const child = spawn("tar", ["-c", "-f", "-", "--numeric-owner", ...options, ...content], {

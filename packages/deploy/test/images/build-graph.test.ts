@@ -1,7 +1,7 @@
 import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { expect, test } from "vitest";
-import { buildGraphOf, buildsIn } from "../../src/images/build-graph.ts";
+import { loadBuildGraph, buildsIn } from "../../src/images/build-graph.ts";
 import { folderWith } from "../shipping.ts";
 
 const BASE = { build: { context: "base", tags: ["a.test/base:2"] }, image: "own/base" };
@@ -15,7 +15,7 @@ async function buildsOf(Dockerfile: string, others: object): Promise<string> {
   });
   const { sources } = await translateProject(await loadProject({ directory }));
   const builds = sources.filter((source) => source.kind === "build");
-  const graph = await buildGraphOf(builds[0]!, builds);
+  const graph = await loadBuildGraph(builds[0]!, builds);
   return buildsIn(graph)
     .map(({ source }) => source.name)
     .join(" ");

@@ -17,16 +17,16 @@ function hasAccess(caller: Caller | undefined, access: Access): boolean {
   return caller === undefined || RANKS[caller.role] >= RANKS[access];
 }
 
-/** @throws EngineApiError 403, see {@link refusal}. */
+/** @throws EngineApiError 403, see {@link accessDenied}. */
 export function requireAccess(caller: Caller | undefined, access: Access, what: string): void {
-  if (caller !== undefined && !hasAccess(caller, access)) throw refusal(caller, access, what);
+  if (caller !== undefined && !hasAccess(caller, access)) throw accessDenied(caller, access, what);
 }
 
 /**
  * Creates the error for a denied request.
  * @param what - The action, which follows "may not" in the message, e.g. `use GET /swarm/unlockkey`.
  */
-export function refusal(caller: Caller, access: Access, what: string): EngineApiError {
+export function accessDenied(caller: Caller, access: Access, what: string): EngineApiError {
   const others = access === "admin" ? "An administrator" : "A user with the role deploy";
   return new EngineApiError(
     403,
@@ -40,7 +40,7 @@ export function isRestricted(caller: Caller | undefined): caller is Caller {
 }
 
 /** Whether the caller may see everything of a stack. `undefined` stands for objects without one. */
-export function hasStack(caller: Caller | undefined, stack: string | undefined): boolean {
+export function canAccessStack(caller: Caller | undefined, stack: string | undefined): boolean {
   if (!isRestricted(caller)) return true;
   return caller.role === "deploy" && stack !== undefined && caller.stacks.includes(stack);
 }
@@ -56,7 +56,7 @@ export function requireOwnService(
   { name, labels }: Annotations,
 ): void {
   const stack = labels[STACK_LABEL];
-  if (hasStack(caller, stack)) return;
+  if (canAccessStack(caller, stack)) return;
   const owner = stack === undefined ? "no stack" : `stack ${stack}`;
   throw new EngineApiError(
     403,
@@ -70,7 +70,7 @@ export function requireOwnService(
  * @throws EngineApiError 403
  */
 export function requireOwnStack(caller: Caller | undefined, what: string, stack: string): void {
-  if (hasStack(caller, stack)) return;
+  if (canAccessStack(caller, stack)) return;
   throw new EngineApiError(
     403,
     `user ${caller?.name} may not ${what} stack ${stack}. Nothing changed. An administrator can do this`,

@@ -41,7 +41,7 @@ export function recordRequest(exchange: Audited): void {
 }
 
 /** The leader checks that the user may enter the task, and stores the event. @throws ControlError */
-export async function enterTask(
+export async function authorizeTaskAccess(
   { ports, caller, request }: Audited,
   name: "exec" | "copy",
   task: Task,

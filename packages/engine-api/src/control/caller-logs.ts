@@ -1,5 +1,5 @@
 import { type Caller, type LogRights, STACK_LABEL } from "@waggle/swarm-state";
-import { hasStack, refusal, requireOwnService } from "../access/access.ts";
+import { canAccessStack, accessDenied, requireOwnService } from "../access/access.ts";
 import type { EnginePorts, LogsPort } from "../ports.ts";
 import { requireControl } from "./control.ts";
 
@@ -14,17 +14,20 @@ export function logsFor(ports: EnginePorts, caller: Caller): LogsPort {
     },
     ...(ofNode && {
       ofNode: async (node) => {
-        const [logs, own] = await Promise.all([ofNode(node), (rights ??= rightsOf(ports, caller))]);
+        const [logs, own] = await Promise.all([
+          ofNode(node),
+          (rights ??= loadRights(ports, caller)),
+        ]);
         return {
           search: (search, signal) => logs.search({ ...search, rights: own }, signal),
-          prune: () => Promise.reject(refusal(caller, "admin", "delete logs")),
+          prune: () => Promise.reject(accessDenied(caller, "admin", "delete logs")),
         };
       },
     }),
   };
 }
 
-async function rightsOf(ports: EnginePorts, caller: Caller): Promise<LogRights> {
+async function loadRights(ports: EnginePorts, caller: Caller): Promise<LogRights> {
   const control = requireControl(ports);
   const user = (await control.listUsers()).find(({ name }) => name === caller.name);
   const services = await control.listServices({ labels: [STACK_LABEL] });
@@ -34,7 +37,7 @@ async function rightsOf(ports: EnginePorts, caller: Caller): Promise<LogRights> 
       (name) => user?.addedStacks?.find((each) => each.name === name) ?? { name, sinceMs },
     ),
     serviceIds: services.flatMap(({ service }) =>
-      hasStack(caller, service.spec.labels[STACK_LABEL]) ? [service.id] : [],
+      canAccessStack(caller, service.spec.labels[STACK_LABEL]) ? [service.id] : [],
     ),
   };
 }

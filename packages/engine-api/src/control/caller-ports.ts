@@ -1,10 +1,10 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { Caller, VolumeAccess } from "@waggle/swarm-state";
-import { isRestricted, refusal, requireAccess, requireOwnService } from "../access/access.ts";
+import { isRestricted, accessDenied, requireAccess, requireOwnService } from "../access/access.ts";
 import type { EnginePorts } from "../ports.ts";
 import { logsFor } from "./caller-logs.ts";
 import { controlOf } from "./control.ts";
-import { type Filter, METHODS } from "./methods.ts";
+import { type ResultFilter, METHODS } from "./methods.ts";
 
 /** The docker command prints it in place of a join token. */
 const NO_TOKEN = "only-for-administrators";
@@ -21,7 +21,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
   };
   if (!isRestricted(caller)) return { ...ports, control };
   const refuse = (): Promise<never> =>
-    Promise.reject(refusal(caller, "admin", "change the membership of a node"));
+    Promise.reject(accessDenied(caller, "admin", "change the membership of a node"));
   const { tasks } = ports;
   const volumes = ports.volumes?.bind(ports);
   const restricted: EveryPort = {
@@ -63,7 +63,7 @@ export function portsFor(ports: EnginePorts, caller: Caller | undefined): Engine
 /** Restricts volume access to uploading initial data. The leader then moves the data into place. */
 function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
   const refuse = (): never => {
-    throw refusal(caller, "admin", "read or replace a volume");
+    throw accessDenied(caller, "admin", "read or replace a volume");
   };
   const { files } = access;
   return {
@@ -97,7 +97,7 @@ function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
       if (rule === "admin") requireAccess(caller, "admin", "read this");
       const result = await methods[method]?.(request, options);
       if (typeof rule === "string" || !isRestricted(caller)) return result;
-      return (rule as Filter<unknown, unknown>)(result, { caller, request, control });
+      return (rule as ResultFilter<unknown, unknown>)(result, { caller, request, control });
     };
   // The table has exactly the methods of FullControlApi.
   return api as unknown as FullControlApi;

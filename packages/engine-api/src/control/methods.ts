@@ -8,28 +8,28 @@ import type {
 } from "@waggle/swarm-manager";
 import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Annotations, Caller, Config, Network, Secret, Task } from "@waggle/swarm-state";
-import { hasStack } from "../access/access.ts";
+import { canAccessStack } from "../access/access.ts";
 import {
-  publicAnnotations,
-  publicFile,
-  publicNetwork,
-  publicService,
-  publicTask,
-} from "../access/public-objects.ts";
+  redactAnnotations,
+  redactFile,
+  redactNetwork,
+  redactService,
+  redactTask,
+} from "../access/redact-objects.ts";
 import {
-  publicDeployment,
-  publicExplanation,
-  publicNodeExplanation,
-  publicRun,
-  publicStack,
-} from "../access/public-texts.ts";
+  redactDeployment,
+  redactExplanation,
+  redactNodeExplanation,
+  redactRun,
+  redactStack,
+} from "../access/redact-messages.ts";
 import { unimplemented } from "../errors.ts";
-import { matchesLabels, type Named, objectsCalled } from "../filters.ts";
+import { matchesLabels, type Named, matchByIdOrName } from "../filters.ts";
 
 type Methods = Required<FullControlApi>;
 export type MethodName = keyof Methods;
 
-interface Reading<Request> {
+interface ReadContext<Request> {
   readonly caller: Caller;
   readonly request: Request;
   /** The unrestricted control API. */
@@ -37,9 +37,9 @@ interface Reading<Request> {
 }
 
 /** Removes from a result what the caller may not see. */
-export type Filter<Request, Result> = (
+export type ResultFilter<Request, Result> = (
   result: Result,
-  reading: Reading<Request>,
+  reading: ReadContext<Request>,
 ) => Result | Promise<Result>;
 
 /**
@@ -49,12 +49,12 @@ export type Filter<Request, Result> = (
  * - `public`: a read whose result has no token, key, secret, variable or error of a task.
  * - `admin`: a read only for administrators.
  */
-type Rule<M extends MethodName> =
+type AccessRule<M extends MethodName> =
   | "write"
   | "plan"
   | "public"
   | "admin"
-  | Filter<Parameters<Methods[M]>[0], Awaited<ReturnType<Methods[M]>>>;
+  | ResultFilter<Parameters<Methods[M]>[0], Awaited<ReturnType<Methods[M]>>>;
 
 /** Replaces an optional method that a control API lacks. */
 type Fallback<M extends MethodName> = (
@@ -63,15 +63,15 @@ type Fallback<M extends MethodName> = (
 ) => ReturnType<Methods[M]>;
 
 type Method<M extends MethodName> = undefined extends ControlApi[M]
-  ? { readonly rule: Rule<M>; readonly fallback: Fallback<M> }
-  : { readonly rule: Rule<M> };
+  ? { readonly rule: AccessRule<M>; readonly fallback: Fallback<M> }
+  : { readonly rule: AccessRule<M> };
 
 function filtersOf<T>(annotationsOf: (object: T) => Annotations, hide: (object: T) => T) {
-  const one = (object: T, { caller }: Pick<Reading<never>, "caller">): T =>
-    hasStack(caller, annotationsOf(object).labels[STACK_LABEL]) ? object : hide(object);
+  const one = (object: T, { caller }: Pick<ReadContext<never>, "caller">): T =>
+    canAccessStack(caller, annotationsOf(object).labels[STACK_LABEL]) ? object : hide(object);
   const list = (
     objects: readonly T[],
-    reading: Reading<ObjectSelection | undefined>,
+    reading: ReadContext<ObjectSelection | undefined>,
   ): readonly T[] => {
     // A filter must not confirm the value of a hidden label.
     const wanted = new Map([["label", reading.request?.labels ?? []]]);
@@ -82,11 +82,11 @@ function filtersOf<T>(annotationsOf: (object: T) => Annotations, hide: (object: 
   return { one, list };
 }
 
-const services = filtersOf<FullServiceView>(({ service }) => service.spec, publicService);
-const tasks = filtersOf<Task>(({ service }) => service, publicTask);
-const networks = filtersOf<Network>(({ spec }) => spec, publicNetwork);
-const secrets = filtersOf<Secret>(({ spec }) => spec, publicFile);
-const configs = filtersOf<Config>(({ spec }) => spec, publicFile);
+const services = filtersOf<FullServiceView>(({ service }) => service.spec, redactService);
+const tasks = filtersOf<Task>(({ service }) => service, redactTask);
+const networks = filtersOf<Network>(({ spec }) => spec, redactNetwork);
+const secrets = filtersOf<Secret>(({ spec }) => spec, redactFile);
+const configs = filtersOf<Config>(({ spec }) => spec, redactFile);
 
 const none = (): Promise<readonly never[]> => Promise.resolve([]);
 
@@ -100,7 +100,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   getCluster: {
     rule: (cluster) => ({
       ...cluster,
-      spec: { ...cluster.spec, ...publicAnnotations(cluster.spec) },
+      spec: { ...cluster.spec, ...redactAnnotations(cluster.spec) },
       joinSecrets: { worker: "", manager: "" },
     }),
   },
@@ -125,8 +125,10 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   getTask: { rule: tasks.one },
   explain: {
     rule: async (result, { caller, control }) => {
-      if (result.kind === "node") return publicNodeExplanation(result);
-      return hasStack(caller, await stackOf(control, result)) ? result : publicExplanation(result);
+      if (result.kind === "node") return redactNodeExplanation(result);
+      return canAccessStack(caller, await findStackName(control, result))
+        ? result
+        : redactExplanation(result);
     },
     fallback: lacks("explanations"),
   },
@@ -157,21 +159,21 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   // Stacks
   listStacks: {
     rule: (stacks, { caller }) =>
-      stacks.map((stack) => (hasStack(caller, stack.name) ? stack : publicStack(stack))),
+      stacks.map((stack) => (canAccessStack(caller, stack.name) ? stack : redactStack(stack))),
     fallback: none,
   },
   getStack: {
-    rule: (stack, { caller }) => (hasStack(caller, stack.name) ? stack : publicStack(stack)),
+    rule: (stack, { caller }) => (canAccessStack(caller, stack.name) ? stack : redactStack(stack)),
     fallback: lacks("stacks"),
   },
   listDeployments: {
     rule: (all, { caller, request }) =>
-      hasStack(caller, request) ? all : all.map(publicDeployment),
+      canAccessStack(caller, request) ? all : all.map(redactDeployment),
     fallback: lacks("stacks"),
   },
   explainStack: {
     rule: (result, { caller, request }) =>
-      hasStack(caller, request) ? result : publicExplanation(result),
+      canAccessStack(caller, request) ? result : redactExplanation(result),
     fallback: lacks("stacks"),
   },
   planStack: { rule: "plan", fallback: lacks("stacks") },
@@ -197,17 +199,17 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   listJobs: {
     rule: (jobs, { caller }) =>
       jobs.map((job) =>
-        hasStack(caller, job.stack)
+        canAccessStack(caller, job.stack)
           ? job
-          : { ...job, lastRun: job.lastRun && publicRun(job.lastRun) },
+          : { ...job, lastRun: job.lastRun && redactRun(job.lastRun) },
       ),
     fallback: none,
   },
   listRuns: {
     rule: async (runs, { caller, control, request: id }) =>
-      hasStack(caller, await stackOf(control, { kind: "service", id }))
+      canAccessStack(caller, await findStackName(control, { kind: "service", id }))
         ? runs
-        : runs.map(publicRun),
+        : runs.map(redactRun),
     fallback: lacks("schedules"),
   },
   runJob: { rule: "write", fallback: lacks("schedules") },
@@ -251,7 +253,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   shareArtifact: { rule: "write", fallback: lacks("users") },
 };
 
-async function stackOf(
+async function findStackName(
   control: FullControlApi,
   { kind, id }: Pick<NamedObject, "kind" | "id">,
 ): Promise<string | undefined> {
@@ -269,7 +271,7 @@ async function countNodes(this: FullControlApi): ReturnType<Methods["countNodes"
 }
 
 async function findIds(this: FullControlApi, { kind, text }: ObjectName): Promise<string[]> {
-  return objectsCalled(await listNames(this, kind), text).map(({ id }) => id);
+  return matchByIdOrName(await listNames(this, kind), text).map(({ id }) => id);
 }
 
 async function listNames(api: FullControlApi, kind: ObjectName["kind"]): Promise<readonly Named[]> {

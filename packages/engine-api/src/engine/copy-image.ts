@@ -4,19 +4,19 @@ import type { IncomingMessage } from "node:http";
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import type { BlobReference, ImageCopy } from "@waggle/swarm-state";
-import { IMAGE_MARKS, isDigest } from "@waggle/swarm-state/internal";
+import { IMAGE_MARKER_REPOSITORIES, isDigest } from "@waggle/swarm-state/internal";
 import { extract } from "tar-stream";
 import { EngineApiError } from "../errors.ts";
 import { IMAGE_COPY_SILENCE_MS_MAX } from "../limits.ts";
 import type { ArtifactsPort, LocalEngine } from "../ports.ts";
-import { askEngine, readWhole } from "./ask-engine.ts";
+import { queryEngine, readResponseText } from "./query-engine.ts";
 import { requestHeaders } from "./headers.ts";
-import { answerOf, requestEngine } from "./request-engine.ts";
+import { awaitResponse, requestEngine } from "./request-engine.ts";
 
 const OCI = "application/vnd.oci.image";
 
 /** The options of {@link copyImage}. */
-export interface Copying {
+export interface CopyImageOptions {
   readonly engine: LocalEngine;
   readonly store: ArtifactsPort;
   /** A valid name with a digest. */
@@ -32,30 +32,30 @@ interface EngineImage {
 }
 
 /** Stores the image as an artifact. */
-export async function copyImage(copying: Copying): Promise<ImageCopy> {
+export async function copyImage(copying: CopyImageOptions): Promise<ImageCopy> {
   const { engine, image } = copying;
   const ports = { engine: () => engine };
   const tag = image.replace(/.*:/, "");
   const has = async (name: string): Promise<boolean> =>
-    (await askEngine(ports, { path: `/images/${name}/json` })) !== undefined;
+    (await queryEngine(ports, { path: `/images/${name}/json` })) !== undefined;
   // A failed copy leaves the image with this mark.
-  const isOfUser = (await has(image)) && !(await has(`${IMAGE_MARKS.pulled}:${tag}`));
+  const isOfUser = (await has(image)) && !(await has(`${IMAGE_MARKER_REPOSITORIES.pulled}:${tag}`));
   await pull(copying);
-  let mark = IMAGE_MARKS.pulled;
+  let mark = IMAGE_MARKER_REPOSITORIES.pulled;
   try {
     const answer = await send(copying, "GET", `/images/${image}/json`);
-    const found = JSON.parse(await readWhole(answer.setEncoding("utf8"))) as EngineImage;
+    const found = JSON.parse(await readResponseText(answer.setEncoding("utf8"))) as EngineImage;
     if (!found.Architecture) incomplete();
     const digest = await storeExport(copying, found);
-    mark = IMAGE_MARKS.copied;
+    mark = IMAGE_MARKER_REPOSITORIES.copied;
     return { image, digest, architecture: found.Architecture };
   } finally {
     const path = `/images/${image}/tag?repo=${mark}&tag=${tag}`;
-    if (!isOfUser) await askEngine(ports, { method: "POST", path });
+    if (!isOfUser) await queryEngine(ports, { method: "POST", path });
   }
 }
 
-async function pull(copying: Copying): Promise<void> {
+async function pull(copying: CopyImageOptions): Promise<void> {
   const path = `/images/create?fromImage=${encodeURIComponent(copying.image)}`;
   const input = await send(copying, "POST", path, { "x-registry-auth": copying.registryAuth });
   for await (const line of createInterface({ input, crlfDelay: Infinity })) {
@@ -65,7 +65,7 @@ async function pull(copying: Copying): Promise<void> {
 }
 
 /** Returns the digest of the manifest. */
-async function storeExport(copying: Copying, { RootFS }: EngineImage): Promise<string> {
+async function storeExport(copying: CopyImageOptions, { RootFS }: EngineImage): Promise<string> {
   const { store } = copying;
   const files = new Map<string, BlobReference>();
   const links = new Map<string, string>();
@@ -73,10 +73,10 @@ async function storeExport(copying: Copying, { RootFS }: EngineImage): Promise<s
   const upload = async (blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> => {
     if ((await store.missing([blob.digest])).length > 0) await store.upload(blob, content);
   };
-  for await (const { name, size, linkname, content } of exportOf(copying)) {
+  for await (const { name, size, linkname, content } of readImageExport(copying)) {
     const digest = name.replace("blobs/sha256/", "sha256:");
     if (name === "manifest.json")
-      [listed] = JSON.parse(await readWhole(textOf(content))) as [typeof listed];
+      [listed] = JSON.parse(await readResponseText(textOf(content))) as [typeof listed];
     else if (linkname) links.set(name, linkname.replace("../", ""));
     else if (isDigest(digest)) {
       files.set(name, { digest, size });
@@ -91,7 +91,7 @@ async function storeExport(copying: Copying, { RootFS }: EngineImage): Promise<s
   const missing = new Set(
     await store.missing([config ?? incomplete(), ...layers].map(({ digest }) => digest)),
   );
-  for await (const { name, content } of missing.size === 0 ? [] : exportOf(copying)) {
+  for await (const { name, content } of missing.size === 0 ? [] : readImageExport(copying)) {
     const blob = files.get(name);
     if (blob !== undefined && missing.delete(blob.digest)) await store.upload(blob, content);
   }
@@ -120,7 +120,7 @@ interface ExportedFile {
 }
 
 /** The files of `docker save`. Content that the caller does not read is skipped. */
-async function* exportOf(copying: Copying): AsyncGenerator<ExportedFile> {
+async function* readImageExport(copying: CopyImageOptions): AsyncGenerator<ExportedFile> {
   const answer = await send(copying, "GET", `/images/${copying.image}/get`);
   const parser = extract();
   answer.on("error", (error) => parser.destroy(error)).pipe(parser);
@@ -154,7 +154,7 @@ function incomplete(): never {
 
 /** @throws EngineApiError 500 with the Engine's message. */
 async function send(
-  { engine, signal }: Copying,
+  { engine, signal }: CopyImageOptions,
   method: string,
   path: string,
   headers: Readonly<Record<string, string>> = {},
@@ -168,9 +168,9 @@ async function send(
   sent.setTimeout(IMAGE_COPY_SILENCE_MS_MAX, () =>
     sent.destroy(new Error("the Docker Engine has sent nothing for too long")),
   );
-  const answer = await answerOf(sent.end());
+  const answer = await awaitResponse(sent.end());
   if (answer.statusCode === 200) return answer;
-  const { message } = JSON.parse(await readWhole(answer.setEncoding("utf8"))) as {
+  const { message } = JSON.parse(await readResponseText(answer.setEncoding("utf8"))) as {
     message: string;
   };
   throw new EngineApiError(500, message);

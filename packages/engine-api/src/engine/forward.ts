@@ -3,8 +3,8 @@ import { recordRequest } from "../control/audit.ts";
 import { EngineApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { EnginePorts, LocalEngine } from "../ports.ts";
-import { passOnUpgrade } from "./pass-on-upgrade.ts";
-import { passOn } from "./pass-on.ts";
+import { proxyUpgrade } from "./proxy-upgrade.ts";
+import { proxyRequest } from "./proxy.ts";
 
 /** The action named in the error when a non-administrator tries to reach the Engine. */
 export const USE_ENGINE = "use the node's Docker Engine";
@@ -29,6 +29,6 @@ export function forwardToEngine(exchange: Exchange, body?: Uint8Array): Promise<
   recordRequest(exchange);
   const { upgrade } = exchange;
   return upgrade === undefined
-    ? passOn(engine, exchange, { body })
-    : passOnUpgrade(engine, exchange, upgrade);
+    ? proxyRequest(engine, exchange, { body })
+    : proxyUpgrade(engine, exchange, upgrade);
 }

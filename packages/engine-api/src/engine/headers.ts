@@ -2,7 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { EngineApiError } from "../errors.ts";
 
 /** Headers that apply to a single connection (hop-by-hop) and are not forwarded. */
-const ofConnection: ReadonlySet<string> = new Set([
+const HOP_BY_HOP_HEADERS: ReadonlySet<string> = new Set([
   "connection",
   "expect",
   "keep-alive",
@@ -19,7 +19,7 @@ const VIA = "1.1 waggle";
  * Detects a loop: requests to an Engine carry a `via` header of this API.
  * @throws EngineApiError 508 if the request has that header, because the Engine's socket is this API's own.
  */
-export function refuseOwnRequest({ headersDistinct }: IncomingMessage): void {
+export function rejectProxyLoop({ headersDistinct }: IncomingMessage): void {
   if (headersDistinct["via"]?.includes(VIA) !== true) return;
   throw new EngineApiError(508, "the socket of the container engine is that of this node itself");
 }
@@ -29,19 +29,19 @@ export function requestHeaders(request?: IncomingMessage): OutgoingHttpHeaders {
   const given = request?.headersDistinct ?? {};
   const headers: OutgoingHttpHeaders = { via: [...(given["via"] ?? []), VIA] };
   for (const [name, values = []] of Object.entries(given)) {
-    if (ofConnection.has(name) || name === "via") continue;
+    if (HOP_BY_HOP_HEADERS.has(name) || name === "via") continue;
     headers[name] = values.length === 1 ? values[0] : values;
   }
   return headers;
 }
 
 /** The headers to forward to the client, in their original spelling. A name can occur more than once. */
-export function* answerHeaders({
+export function* responseHeaders({
   rawHeaders,
 }: IncomingMessage): Generator<readonly [name: string, value: string]> {
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const [name = "", value = ""] = rawHeaders.slice(at, at + 2);
-    if (!ofConnection.has(name.toLowerCase())) yield [name, value];
+    if (!HOP_BY_HOP_HEADERS.has(name.toLowerCase())) yield [name, value];
   }
 }
 

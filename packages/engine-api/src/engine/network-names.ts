@@ -4,7 +4,7 @@ import { ENGINE_ANSWER_BYTES_MAX } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
 import { forwardToEngine, requireEngine } from "./forward.ts";
 import { ENGINE_NETWORK_PREFIX, listSwarmNetworkIds } from "./node-networks.ts";
-import { passOn } from "./pass-on.ts";
+import { proxyRequest } from "./proxy.ts";
 
 // The Docker Engine knows the swarm's networks by other names and ids. Clients get those of the swarm: Compose compares them,
 // and proxies look them up to skip the ingress network. Responses are changed as text, because parsing would round large numbers.
@@ -12,19 +12,19 @@ import { passOn } from "./pass-on.ts";
 const ENGINE_NAME_START = `"${ENGINE_NETWORK_PREFIX}`;
 
 /** Forwards a request whose response has containers. */
-export function passOnWithNetworkNames(exchange: Exchange): Promise<Reply> {
+export function proxyWithNetworkNames(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   if (networkNames(ports).size === 0) return forwardToEngine(exchange);
-  return passOn(requireEngine(ports), exchange, {
+  return proxyRequest(requireEngine(ports), exchange, {
     path: withEngineNames(ports, request.url ?? "", (wanted, name) => wanted === name),
     rewrite: (answer) => containersWithNames(ports, answer),
   });
 }
 
 /** Forwards a request for the events of the Docker Engine. */
-export function passOnEvents(exchange: Exchange): Promise<Reply> {
+export function proxyEvents(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
-  return passOn(requireEngine(ports), exchange, {
+  return proxyRequest(requireEngine(ports), exchange, {
     path: eventsPath(ports, request.url ?? ""),
     rewrite: (answer) => eventsWithNames(ports, answer),
   });

@@ -1,6 +1,6 @@
 import type { NetworkJson } from "@waggle/client";
 import type { EnginePorts } from "../ports.ts";
-import { askEngine, askForJson } from "./ask-engine.ts";
+import { queryEngine, queryEngineJson } from "./query-engine.ts";
 
 /**
  * Label of the networks that agents create in the Docker Engine for swarm networks. The API lists those as
@@ -30,7 +30,7 @@ export async function listNodeNetworks(
   ports: EnginePorts,
   path: string,
 ): Promise<readonly NodeNetwork[]> {
-  const networks = (await askForJson<NodeNetwork[]>(ports, path)) ?? [];
+  const networks = (await queryEngineJson<NodeNetwork[]>(ports, path)) ?? [];
   return networks.filter(({ Labels: labels }) => !Object.hasOwn(labels ?? {}, NETWORK_LABEL));
 }
 
@@ -39,7 +39,8 @@ export async function listSwarmNetworkIds(
   ports: EnginePorts,
 ): Promise<ReadonlyMap<string, string | undefined>> {
   const filters = encodeURIComponent(JSON.stringify({ label: [NETWORK_LABEL] }));
-  const networks = (await askForJson<NodeNetwork[]>(ports, `/networks?filters=${filters}`)) ?? [];
+  const networks =
+    (await queryEngineJson<NodeNetwork[]>(ports, `/networks?filters=${filters}`)) ?? [];
   return new Map(networks.map((network) => [network.Id, swarmNetworkIdOf(network)]));
 }
 
@@ -54,14 +55,14 @@ export function findNodeNetwork(
   ports: EnginePorts,
   name: string,
 ): Promise<NodeNetwork | undefined> {
-  return askForJson(ports, `/networks/${encodeURIComponent(name)}`);
+  return queryEngineJson(ports, `/networks/${encodeURIComponent(name)}`);
 }
 
 /**
  * Like {@link findNodeNetwork}, but an id must be at least as long as `docker network ls` shows it. A name such as `db` may
  * be a prefix of any id.
  */
-export async function findNamedNodeNetwork(
+export async function findNodeNetworkStrictly(
   ports: EnginePorts,
   name: string,
 ): Promise<NodeNetwork | undefined> {
@@ -76,5 +77,5 @@ export function swarmNetworkIdOf({ Labels: labels }: NodeNetwork): string | unde
 
 /** Removes a network of this node. Returns false if it could not be removed, e.g. because a container uses it. */
 export async function removeNodeNetwork(ports: EnginePorts, id: string): Promise<boolean> {
-  return (await askEngine(ports, { method: "DELETE", path: `/networks/${id}` })) !== undefined;
+  return (await queryEngine(ports, { method: "DELETE", path: `/networks/${id}` })) !== undefined;
 }

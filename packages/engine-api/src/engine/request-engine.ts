@@ -39,7 +39,7 @@ export function requestEngine(
 }
 
 /** Resolves when the response begins. */
-export function answerOf(sent: ClientRequest): Promise<IncomingMessage> {
+export function awaitResponse(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     sent.on("error", reject);
     // Its reader handles errors later. Until then, one must not end the process.

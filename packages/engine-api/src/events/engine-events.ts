@@ -1,8 +1,8 @@
 import { text } from "node:stream/consumers";
-import { readWhole } from "../engine/ask-engine.ts";
+import { readResponseText } from "../engine/query-engine.ts";
 import { requestHeaders } from "../engine/headers.ts";
 import { eventsPath, eventsWithNames } from "../engine/network-names.ts";
-import { answerOf, requestEngine } from "../engine/request-engine.ts";
+import { awaitResponse, requestEngine } from "../engine/request-engine.ts";
 import { EngineApiError, messageOf } from "../errors.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { ENGINE_TIMEOUT_MS } from "../limits.ts";
@@ -61,13 +61,13 @@ async function askForEvents(
   const sent = requestEngine(engine, { method: "GET", path, headers: requestHeaders() });
   signal.addEventListener("abort", () => sent.destroy(), { once: true });
   const timer = setTimeout(() => sent.destroy(new Error("no answer in time")), ENGINE_TIMEOUT_MS);
-  const answer = await answerOf(sent.end()).finally(() => clearTimeout(timer));
+  const answer = await awaitResponse(sent.end()).finally(() => clearTimeout(timer));
   if (answer.statusCode !== 200) throw new Error((await text(answer)).trim());
   return eventsWithNames(ports, answer);
 }
 
 async function readPast(events: AsyncIterable<string>): Promise<EngineEvent[]> {
-  return (await readWhole(events))
+  return (await readResponseText(events))
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {

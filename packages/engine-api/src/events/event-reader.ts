@@ -1,6 +1,6 @@
 import type { Caller } from "@waggle/swarm-state";
-import { hasStack } from "../access/access.ts";
-import { publicError } from "../access/public-texts.ts";
+import { canAccessStack } from "../access/access.ts";
+import { redactError } from "../access/redact-messages.ts";
 import type { EventHistory } from "../history/event-history.ts";
 import { type SwarmEvent, writeEvent } from "../history/swarm-event.ts";
 import { EVENTS_PER_WRITE } from "../limits.ts";
@@ -67,8 +67,8 @@ export class EventReader {
 
   #visible(event: SwarmEvent): SwarmEvent {
     const { error } = event.attributes;
-    if (error === undefined || hasStack(this.#caller, event.stack)) return event;
-    return { ...event, attributes: { ...event.attributes, error: publicError(error) } };
+    if (error === undefined || canAccessStack(this.#caller, event.stack)) return event;
+    return { ...event, attributes: { ...event.attributes, error: redactError(error) } };
   }
 
   #lostEvents(): string {

@@ -1,6 +1,6 @@
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { createStreamWriter, signalOf, type StreamWriter } from "../http/stream-writer.ts";
-import type { Turns } from "../http/turns.ts";
+import type { TimeSlicer } from "../http/time-slicer.ts";
 import type { EventsPort } from "../ports.ts";
 import { openEngineEvents } from "./engine-events.ts";
 import { EventReader } from "./event-reader.ts";
@@ -12,7 +12,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The dependencies of an event stream. */
 export interface EventSource extends EventsPort {
   readonly request: EventRequest;
-  readonly turns: Turns;
+  readonly turns: TimeSlicer;
 }
 
 /**

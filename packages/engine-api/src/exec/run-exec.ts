@@ -4,7 +4,7 @@ import { toApiError } from "../errors.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
 import { releaseConnection } from "../http/upgrade-response.ts";
-import { visibleLines } from "../json/visible-text.ts";
+import { escapeControlsInLines } from "../json/escape-controls.ts";
 import { EXEC_CLIENT_CHECK_MS } from "../limits.ts";
 import { encodeFrame, streamType } from "../logs/encode-lines.ts";
 import { accessTask } from "../lookups/tasks.ts";
@@ -64,7 +64,7 @@ export async function runAttached(
     table.end(instance, await exec.exitCode());
   } catch (error) {
     table.end(instance, exec === undefined ? NOT_STARTED : UNKNOWN_EXIT);
-    const line = `exec failed: ${visibleLines(toApiError(error).message)}${tty ? "\r\n" : "\n"}`;
+    const line = `exec failed: ${escapeControlsInLines(toApiError(error).message)}${tty ? "\r\n" : "\n"}`;
     await write({ stream: "stderr", data: Buffer.from(line) });
   }
   client.end();

@@ -5,13 +5,13 @@ import { readJson } from "../http/body.ts";
 import { empty, json } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
-import { optional, text } from "../json/values.ts";
+import { zeroAsAbsent, text } from "../json/values.ts";
 import type { Router } from "../server/router.ts";
 
 const urls = record("AlertUrls", {
   fields: {
-    webhook: field("Webhook", optional(text)),
-    heartbeat: field("Heartbeat", optional(text)),
+    webhook: field("Webhook", zeroAsAbsent(text)),
+    heartbeat: field("Heartbeat", zeroAsAbsent(text)),
   },
   isStrict: true,
 });

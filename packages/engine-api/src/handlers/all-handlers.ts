@@ -1,5 +1,5 @@
 import { forwardToEngine, USE_ENGINE } from "../engine/forward.ts";
-import { passOnWithNetworkNames } from "../engine/network-names.ts";
+import { proxyWithNetworkNames } from "../engine/network-names.ts";
 import type { Handler } from "../http/exchange.ts";
 import {
   createRouter,
@@ -105,7 +105,7 @@ export function createHandlerFinder(): HandlerFinder {
 /** The handler of a request that the node's Docker Engine answers. */
 function engineHandler(method: string, path: string): Handler {
   if (method === "GET" && ["/containers/json", "/system/df"].includes(path))
-    return passOnWithNetworkNames;
+    return proxyWithNetworkNames;
   const isStart = method === "POST" && /^\/containers\/[^/]+\/(?:re)?start$/.test(path);
   return isStart ? startContainer : forwardToEngine;
 }

@@ -1,5 +1,5 @@
 import type { Task, TaskAccess } from "@waggle/swarm-state";
-import { enterTask } from "../control/audit.ts";
+import { authorizeTaskAccess } from "../control/audit.ts";
 import { EngineApiError } from "../errors.ts";
 import { streamBody } from "../http/body.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
@@ -56,7 +56,7 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
 /** Opens access to the task until the client disconnects. */
 async function open(exchange: Exchange, task: Task): Promise<TaskAccess> {
   const signal = signalOf(exchange.response);
-  await enterTask(exchange, "copy", task);
+  await authorizeTaskAccess(exchange, "copy", task);
   return accessTask(exchange.ports, task, signal);
 }
 

@@ -24,13 +24,13 @@ export function addArtifactHandlers(router: Router): void {
   });
   router.serve(endpoints.getPieceIndex, "deploy", async (exchange) => {
     const except = await readDigests(exchange);
-    const index = (await basesOf(exchange)).index(except);
+    const index = (await loadUploadBases(exchange)).index(except);
     exchange.response.writeHead(200, { "content-type": "application/octet-stream" });
     await pipeline(index, exchange.response).catch(() => undefined);
     return { type: "handled" };
   });
   router.serve(endpoints.uploadPackedBlob, "deploy", async (exchange) => {
-    await upload(exchange, await basesOf(exchange));
+    await upload(exchange, await loadUploadBases(exchange));
     return empty(201);
   });
   // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
@@ -85,7 +85,7 @@ async function copy(exchange: ExchangeFor<"copyImage">): Promise<ReplyFor<"copyI
 }
 
 /** Returns the base artifacts for a delta upload. An upload could reveal their content, so a user gets only those that the user may run. */
-async function basesOf(exchange: Exchange): Promise<UploadBases> {
+async function loadUploadBases(exchange: Exchange): Promise<UploadBases> {
   const { caller, ports, query } = exchange;
   const named = (query.get("bases") ?? "").split(",").filter(Boolean).map(digestOf);
   if (named.length > UPLOAD_BASES_MAX)

@@ -10,7 +10,7 @@ import { createStreamWriter } from "../http/stream-writer.ts";
 import { field } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
 import { text, wrapped } from "../json/values.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { UPLOAD_IDLE_MS_MAX } from "../limits.ts";
 import { AVAILABILITIES } from "../objects/node.ts";
 import type { Router } from "../server/router.ts";
@@ -78,7 +78,7 @@ async function restore({
     NodeID: restored.nodeId,
     Addr: restored.address,
     CreatedAt: toTime(restored.createdAtMs),
-    RemovedManagers: restored.removedManagers.map(visibleText),
+    RemovedManagers: restored.removedManagers.map(escapeControls),
     Workers: restored.workers,
     Services: restored.services,
     Secrets: restored.secrets,

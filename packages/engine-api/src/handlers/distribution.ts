@@ -1,9 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import { executorFor } from "@waggle/swarm-state";
-import { askEngine, readWhole } from "../engine/ask-engine.ts";
+import { queryEngine, readResponseText } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { requestHeaders } from "../engine/headers.ts";
-import { passOn } from "../engine/pass-on.ts";
+import { proxyRequest } from "../engine/proxy.ts";
 import { type Exchange, json, type Reply } from "../http/exchange.ts";
 import type { EnginePorts } from "../ports.ts";
 import type { Router } from "../server/router.ts";
@@ -23,7 +23,7 @@ async function inspect(exchange: Exchange): Promise<Reply> {
   if (ports.engine?.() === undefined) return inspectForUser(exchange, image);
   if (!(await isOnlyHere(ports, image))) return forwardToEngine(exchange);
   const path = request.url ?? "";
-  const answer = await askEngine(ports, { path, headers: requestHeaders(request) });
+  const answer = await queryEngine(ports, { path, headers: requestHeaders(request) });
   return answer === undefined ? withoutDigest() : json(JSON.parse(answer.text));
 }
 
@@ -31,7 +31,7 @@ async function inspect(exchange: Exchange): Promise<Reply> {
 async function inspectForUser(exchange: Exchange, image: string): Promise<Reply> {
   const engine = exchange.lookupEngine?.();
   if (engine === undefined || !IMAGE_NAME.test(image)) return withoutDigest();
-  return passOn(engine, exchange, {
+  return proxyRequest(engine, exchange, {
     path: `/distribution/${image}/json`,
     rewrite: withoutErrorText,
   });
@@ -39,7 +39,7 @@ async function inspectForUser(exchange: Exchange, image: string): Promise<Reply>
 
 /** Hides the Engine's error messages, which can name its proxy or quote another server. */
 async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string> {
-  const text = await readWhole(answer.setEncoding("utf8"));
+  const text = await readResponseText(answer.setEncoding("utf8"));
   const message = `the lookup in the registry failed with status ${answer.statusCode}`;
   yield answer.statusCode === 200 ? text : JSON.stringify({ message });
 }
@@ -53,7 +53,7 @@ async function isOnlyHere(ports: EnginePorts, image: string): Promise<boolean> {
   const executor = executorFor(image);
   const able = nodes.filter(({ node }) => node.description?.engine.executors.includes(executor));
   return (
-    able.length === 1 && (await askEngine(ports, { path: `/images/${image}/json` })) !== undefined
+    able.length === 1 && (await queryEngine(ports, { path: `/images/${image}/json` })) !== undefined
   );
 }
 

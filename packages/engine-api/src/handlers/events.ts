@@ -1,26 +1,26 @@
 import { requireAccess } from "../access/access.ts";
 import { requireControl } from "../control/control.ts";
-import { passOnEvents } from "../engine/network-names.ts";
+import { proxyEvents } from "../engine/network-names.ts";
 import { unimplemented } from "../errors.ts";
 import { readEventRequest } from "../events/event-request.ts";
 import { streamEvents } from "../events/stream-events.ts";
-import { createTurns } from "../http/turns.ts";
+import { createTimeSlicer } from "../http/time-slicer.ts";
 import { EVENT_TURN_MS } from "../limits.ts";
 import type { Router } from "../server/router.ts";
 
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
 export function addEventHandlers(router: Router): void {
-  const turns = createTurns(EVENT_TURN_MS);
+  const turns = createTimeSlicer(EVENT_TURN_MS);
   router.on("GET", "/events", "read", (exchange) => {
     const { ports } = exchange;
     const request = readEventRequest(exchange.query);
     if (!request.kinds.tasks && !request.kinds.others) {
       requireAccess(exchange.caller, "admin", "read the events of the node's Docker Engine");
-      return passOnEvents(exchange);
+      return proxyEvents(exchange);
     }
     const port = ports.events?.();
     if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
-    if (request.wantsLocal && ports.engine?.() !== undefined) return passOnEvents(exchange);
+    if (request.wantsLocal && ports.engine?.() !== undefined) return proxyEvents(exchange);
     // The client would wait forever.
     requireControl(ports);
     throw unimplemented("this node does not record events of the swarm");

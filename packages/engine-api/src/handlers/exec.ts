@@ -1,7 +1,7 @@
 import type { ExecJson } from "@waggle/client";
 import { type Task, taskName } from "@waggle/swarm-state";
 import { requireAccess } from "../access/access.ts";
-import { enterTask } from "../control/audit.ts";
+import { authorizeTaskAccess } from "../control/audit.ts";
 import { requireControl } from "../control/control.ts";
 import { forwardToEngine } from "../engine/forward.ts";
 import { readUpgradeBody } from "../engine/upgrade-body.ts";
@@ -10,7 +10,7 @@ import { type ExecInstance, ExecTable } from "../exec/exec-table.ts";
 import { runAttached, runDetached } from "../exec/run-exec.ts";
 import { collectJson, parseJson, readBytes, readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type Reply } from "../http/exchange.ts";
-import { findNetworksOf } from "../lookups/objects.ts";
+import { findAttachedNetworks } from "../lookups/objects.ts";
 import { taskHandler } from "../lookups/tasks.ts";
 import { execStart, readExecCommand, readTerminalSize } from "../objects/exec.ts";
 import { writeTask } from "../objects/task.ts";
@@ -33,7 +33,7 @@ export function addExecHandlers(router: Router): void {
     const { request, caller } = exchange;
     const command = readExecCommand(await readJson(request));
     if (command.privileged) requireAccess(caller, "admin", "run a privileged command");
-    await enterTask(exchange, "exec", task);
+    await authorizeTaskAccess(exchange, "exec", task);
     return json({ Id: table.add(task, command, caller?.name).id }, 201);
   };
   router.on("GET", "/containers/:id/json", "deploy", taskHandler(inspectTask));
@@ -48,7 +48,11 @@ export function addExecHandlers(router: Router): void {
  * answer is the task, with a few fields of a container.
  */
 async function inspectTask({ ports }: Exchange, task: Task): Promise<Reply> {
-  const networks = await findNetworksOf(requireControl(ports), [task], (one) => one.addresses);
+  const networks = await findAttachedNetworks(
+    requireControl(ports),
+    [task],
+    (one) => one.addresses,
+  );
   const written = writeTask(task, networks);
   const { image, tty, labels } = task.spec.container;
   return json({

@@ -9,7 +9,7 @@ import { type Exchange, json, type JsonReply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { count, nullable, text } from "../json/values.ts";
 import { findId } from "../lookups/objects.ts";
-import { tasksOfReplica } from "../lookups/tasks.ts";
+import { listReplicaTasks } from "../lookups/tasks.ts";
 import { writeExplanation, writePreview } from "../objects/explanation.ts";
 import { randomServiceName } from "../objects/service-names.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
@@ -49,7 +49,7 @@ export function addExplainHandlers(router: Router): void {
     const control = requireControl(exchange.ports);
     const request = planRequest.read(await readJson(exchange.request), "");
     checkFields(request);
-    return json(writePreview(await control.previewChange(await changeOf(exchange, request))));
+    return json(writePreview(await control.previewChange(await resolveChange(exchange, request))));
   });
 }
 
@@ -59,7 +59,7 @@ async function explain(
 ): Promise<JsonReply<ExplanationJson>> {
   const control = requireControl(ports);
   const name = params["id"] ?? "";
-  const tasks = kind === "task" ? await tasksOfReplica(control, name) : [];
+  const tasks = kind === "task" ? await listReplicaTasks(control, name) : [];
   const [newest] = tasks.toSorted((a, b) => b.createdAtMs - a.createdAtMs || b.version - a.version);
   const awaited = kind === "service" ? await explainUncreated(control, name) : undefined;
   if (awaited !== undefined) return json(awaited);
@@ -77,7 +77,7 @@ function checkFields({ action, service, node, replicas, spec }: PlanRequest): vo
     throw new EngineApiError(400, `a plan for ${action} needs exactly these fields: ${needed}`);
 }
 
-async function changeOf({ ports }: Exchange, request: PlanRequest): Promise<ProposedChange> {
+async function resolveChange({ ports }: Exchange, request: PlanRequest): Promise<ProposedChange> {
   const control = requireControl(ports);
   if (request.action === "drain") {
     const { node } = await control.getNode(await findId(control, "node", request.node));

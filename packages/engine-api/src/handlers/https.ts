@@ -8,15 +8,15 @@ import { readJson } from "../http/body.ts";
 import { empty, type Exchange, json, type JsonReply } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { toOptionalTime, toTime } from "../json/times.ts";
-import { flag, optional, text } from "../json/values.ts";
+import { flag, zeroAsAbsent, text } from "../json/values.ts";
 import type { Router } from "../server/router.ts";
 
 const acmeRequest = record("AcmeRequest", {
   fields: {
     directoryUrl: field("DirectoryURL", text),
     acceptsTerms: field("AcceptTerms", flag),
-    email: field("Email", optional(text)),
-    trustedRoots: field("TrustedRoots", optional(text)),
+    email: field("Email", zeroAsAbsent(text)),
+    trustedRoots: field("TrustedRoots", zeroAsAbsent(text)),
     keyId: field("ExternalKeyID", text),
     hmacKey: field("ExternalKey", text),
   },

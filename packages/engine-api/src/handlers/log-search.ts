@@ -11,8 +11,8 @@ import { json } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
 import { signalOf } from "../http/stream-writer.ts";
 import { LOG_ALL_NODES_MAX } from "../limits.ts";
-import { FoundLines } from "../logs/found-lines.ts";
-import { reachLogs, searchNodes } from "../logs/node-search.ts";
+import { SearchResultWriter } from "../logs/search-result-writer.ts";
+import { openNodeLogs, searchNodes } from "../logs/node-search.ts";
 import { writeLogs } from "../logs/stream-logs.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
@@ -43,7 +43,7 @@ async function searchLogs({
   const readsTasks = follow || text === undefined;
   const except = readsTasks ? { taskIds: present.map(({ id }) => id), createdAfterMs } : undefined;
   const search = { ...wanted, except };
-  const output = new FoundLines(search);
+  const output = new SearchResultWriter(search);
   const nodes = await listNodes(control);
   output.learnNames(nodes);
   const later = async (): Promise<readonly Task[] | undefined> => {
@@ -142,7 +142,7 @@ async function pruneLogs({
   const pruned = nodes.map(async (each): Promise<PrunedLogsJson> => {
     const node = hostnameOf(each);
     try {
-      return { node, bytes: await (await reachLogs(ports.logs, each)).prune() };
+      return { node, bytes: await (await openNodeLogs(ports.logs, each)).prune() };
     } catch (error) {
       return { node, bytes: 0, error: messageOf(error) };
     }

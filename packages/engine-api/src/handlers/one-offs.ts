@@ -2,7 +2,7 @@ import type { OneOffCreatedJson } from "@waggle/client";
 import { endpoints } from "@waggle/client/internal/endpoints";
 import type { OneOffCommand } from "@waggle/swarm-manager";
 import { isOneOff } from "@waggle/swarm-state/internal";
-import { enterTask } from "../control/audit.ts";
+import { authorizeTaskAccess } from "../control/audit.ts";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError } from "../errors.ts";
 import { attachClient } from "../exec/attach.ts";
@@ -14,11 +14,11 @@ import { flag, nullable, text, texts } from "../json/values.ts";
 import { STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../limits.ts";
 import { consoleSize } from "../objects/exec.ts";
 import type { Router } from "../server/router.ts";
-import { readStackSpec, stackSpec, type UnreadStackSpec } from "./stacks/request.ts";
+import { readStackSpec, stackSpec, type UnparsedStackSpec } from "./stacks/request.ts";
 
 type Request = OneOffCommand & {
   readonly service: string;
-  readonly stack?: UnreadStackSpec | undefined;
+  readonly stack?: UnparsedStackSpec | undefined;
 };
 
 const createRequest = record<Request>("OneOffConfig", {
@@ -51,7 +51,7 @@ export function addOneOffHandlers(router: Router): void {
   });
   router.serve(endpoints.attachToTask, "deploy", async (exchange) => {
     const task = await requireControl(exchange.ports).getTask(exchange.params.id);
-    await enterTask(exchange, "exec", task);
+    await authorizeTaskAccess(exchange, "exec", task);
     if (isOneOff(task.service)) return attachClient(exchange, task);
     throw new EngineApiError(400, `task ${task.id} is not a one-off command`);
   });

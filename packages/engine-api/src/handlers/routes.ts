@@ -6,7 +6,7 @@ import { requireControl } from "../control/control.ts";
 import { messageOf, unimplemented } from "../errors.ts";
 import type { ExchangeFor } from "../http/endpoint-handler.ts";
 import { json } from "../http/exchange.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { USAGE_NODES_MAX } from "../limits.ts";
 import type { Router } from "../server/router.ts";
 
@@ -44,7 +44,7 @@ async function sumTraffic({
       for (const each of await ask(node, routes)) counts.get(each.Host + each.Path)?.push(each);
     } catch (error) {
       missing.push({
-        Hostname: visibleText(hostnameOf(node) || node.id),
+        Hostname: escapeControls(hostnameOf(node) || node.id),
         Reason: messageOf(error),
       });
     }
@@ -88,9 +88,9 @@ function writeRoute({
       Source: certificate.source,
       NotAfter: notAfterMs === undefined ? undefined : new Date(notAfterMs).toISOString(),
       IsAwaited: certificate.isAwaited === true || undefined,
-      Problem: problem && visibleText(problem),
+      Problem: problem && escapeControls(problem),
     },
-    Problems: problems.map(visibleText),
+    Problems: problems.map(escapeControls),
     IsClosed: isClosed,
   };
 }

@@ -5,7 +5,7 @@ import { requireControl } from "../control/control.ts";
 import { json, listOf } from "../http/exchange.ts";
 import { strictBooleanParameter } from "../http/query.ts";
 import { toOptionalTime, toTime } from "../json/times.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { findId } from "../lookups/objects.ts";
 import type { Router } from "../server/router.ts";
 
@@ -49,7 +49,7 @@ function writeJob(job: JobView): JobJson {
 }
 
 function writeRun({ run, message, taskIds }: RunView): JobRunJson {
-  const common = { Message: visibleText(message), TaskIDs: taskIds };
+  const common = { Message: escapeControls(message), TaskIDs: taskIds };
   if ("reason" in run) {
     const SkippedUntil = run.toMs === run.fromMs ? undefined : toTime(run.toMs);
     return { State: "skipped", ScheduledAt: toTime(run.fromMs), SkippedUntil, ...common };

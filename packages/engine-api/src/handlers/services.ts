@@ -12,7 +12,7 @@ import { empty, type Exchange, json, listOf, type Reply } from "../http/exchange
 import { pageParameters, strictBooleanParameter, versionParameter } from "../http/query.ts";
 import { readWithWarnings } from "../json/ignored-fields.ts";
 import { resolveNetworks } from "../lookups/networks.ts";
-import { findNetworksOf, findService } from "../lookups/objects.ts";
+import { findAttachedNetworks, findService } from "../lookups/objects.ts";
 import { withOwnFields } from "../objects/own-fields.ts";
 import { refuseForProcess } from "../objects/process-image.ts";
 import { randomServiceName } from "../objects/service-names.ts";
@@ -50,14 +50,14 @@ async function list({ ports, query, version }: Exchange): Promise<Reply> {
   const found =
     runtimes?.includes("container") === false ? [] : await control.listServices(selection);
   const status = strictBooleanParameter(query, "status") && speaksAtLeast(version, 41);
-  const byId = await findNetworksOf(control, found, addressesOf);
+  const byId = await findAttachedNetworks(control, found, addressesOf);
   return listOf(found, (view) => writeService(view, byId, { status, insertDefaults: false }));
 }
 
 async function inspect(exchange: Exchange): Promise<Reply> {
   const insertDefaults = strictBooleanParameter(exchange.query, "insertDefaults");
   const view = await findService(exchange);
-  const networks = await findNetworksOf(requireControl(exchange.ports), [view], addressesOf);
+  const networks = await findAttachedNetworks(requireControl(exchange.ports), [view], addressesOf);
   return json(writeService(view, networks, { status: false, insertDefaults }));
 }
 

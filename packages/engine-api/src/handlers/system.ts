@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { InfoJson, SwarmInfoJson } from "@waggle/client";
 import { controlOf } from "../control/control.ts";
-import { askEngine, askForJson } from "../engine/ask-engine.ts";
+import { queryEngine, queryEngineJson } from "../engine/query-engine.ts";
 import { messageOf } from "../errors.ts";
 import { API_VERSION, commonApiVersion } from "../http/api-version.ts";
 import { type Exchange, type Handler, json, type Reply } from "../http/exchange.ts";
@@ -34,7 +34,7 @@ function createPing(): Handler {
   return async ({ response, ports }) => {
     const { state } = ports.swarm.status();
     const role = ports.control() === undefined ? "worker" : "manager";
-    const answer = await askEngine(ports, { path: "/_ping", timeoutMs: ENGINE_PING_TIMEOUT_MS });
+    const answer = await queryEngine(ports, { path: "/_ping", timeoutMs: ENGINE_PING_TIMEOUT_MS });
     last = answer?.headers ?? last;
     const engine = ports.engine?.() === undefined ? {} : last;
     response.setHeader(
@@ -52,7 +52,7 @@ function createPing(): Handler {
 
 async function version({ ports }: Exchange): Promise<Reply> {
   const system = ports.system.info();
-  const engine = await askForJson<EngineVersion>(ports, "/version");
+  const engine = await queryEngineJson<EngineVersion>(ports, "/version");
   return json(engine === undefined ? writeVersion(system) : writeVersionWithEngine(engine, system));
 }
 
@@ -61,7 +61,7 @@ async function info({ ports }: Exchange): Promise<Reply> {
   const system = ports.system.info();
   const [facts, engine] = await Promise.all([
     swarmFacts(ports),
-    askForJson<EngineInfo>(ports, "/info"),
+    queryEngineJson<EngineInfo>(ports, "/info"),
   ]);
   const isSilent = engine === undefined && ports.engine?.() !== undefined;
   const aloneSince = toOptionalTime(swarm.aloneSinceMs);

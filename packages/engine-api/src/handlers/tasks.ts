@@ -10,7 +10,7 @@ import {
 } from "../filters.ts";
 import { type Exchange, json, listOf, type Reply } from "../http/exchange.ts";
 import { booleanParameterValue, pageParameters } from "../http/query.ts";
-import { findId, findNetworksOf, findTask } from "../lookups/objects.ts";
+import { findId, findAttachedNetworks, findTask } from "../lookups/objects.ts";
 import { writeTask } from "../objects/task.ts";
 import type { Router } from "../server/router.ts";
 
@@ -34,22 +34,27 @@ export function addTaskHandlers(router: Router): void {
   router.on("GET", "/tasks/:id", "read", async (exchange) => {
     const task = await findTask(exchange);
     const control = requireControl(exchange.ports);
-    return json(writeTask(task, await findNetworksOf(control, [task], (one) => one.addresses)));
+    return json(
+      writeTask(task, await findAttachedNetworks(control, [task], (one) => one.addresses)),
+    );
   });
 }
 
 async function list({ ports, query }: Exchange): Promise<Reply> {
   const control = requireControl(ports);
   const filters = parseFilters(query, filterKeys);
-  const selection = { ...pageParameters(query), ...(await selectionOf(control, filters)) };
+  const selection = { ...pageParameters(query), ...(await resolveTaskSelection(control, filters)) };
   const mayMatch = matchesAny(filters, "runtime", (runtime) => runtime === "container");
   const found = mayMatch ? await control.listTasks(selection) : [];
-  const byId = await findNetworksOf(control, found, (task) => task.addresses);
+  const byId = await findAttachedNetworks(control, found, (task) => task.addresses);
   return listOf(found, (task) => writeTask(task, byId));
 }
 
 /** The docker command asks only for up-to-date tasks while it waits for an update. */
-async function selectionOf(control: FullControlApi, filters: Filters): Promise<TaskSelection> {
+async function resolveTaskSelection(
+  control: FullControlApi,
+  filters: Filters,
+): Promise<TaskSelection> {
   const findAll = (kind: "node" | "service", names: readonly string[]) =>
     Promise.all(names.map((name) => findId(control, kind, name)));
   const names = filters.get("service") ?? [];

@@ -8,13 +8,13 @@ import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
 import { empty, type Exchange, json, type JsonReply, listOf } from "../http/exchange.ts";
 import { field, record } from "../json/record.ts";
 import { toTime } from "../json/times.ts";
-import { duration, flag, invalid, nullable, text, texts, word } from "../json/values.ts";
+import { duration, flag, invalid, nullable, text, texts, enumeration } from "../json/values.ts";
 import { writeMeta } from "../objects/meta.ts";
 import type { Router } from "../server/router.ts";
 
 const DEFAULT_VALIDITY_MS = 86_400_000;
 
-const role = word(invalid("role"), ROLES);
+const role = enumeration(invalid("role"), ROLES);
 const validityMs = field("Validity", nullable(duration));
 
 const createRequest = record("UserRequest", {

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type EngineApiError, isTemporary } from "../errors.ts";
-import { visibleLines } from "../json/visible-text.ts";
+import { escapeControlsInLines } from "../json/escape-controls.ts";
 import { LIST_TURN_MS } from "../limits.ts";
 import { limitRequestTime } from "./body.ts";
 import type { Exchange, Reply } from "./exchange.ts";
@@ -73,7 +73,7 @@ export function sendError({ request, response }: Sending, error: EngineApiError)
   if (error.reason !== undefined) response.setHeader("Waggle-Reason", error.reason);
   // Without a charset: otherwise the docker command prints the raw JSON.
   response.setHeader("Content-Type", "application/json");
-  const body = `${JSON.stringify({ message: visibleLines(error.message) })}\n`;
+  const body = `${JSON.stringify({ message: escapeControlsInLines(error.message) })}\n`;
   if (request.complete) {
     sendBody(request, response, body);
     return;

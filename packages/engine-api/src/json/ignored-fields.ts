@@ -1,6 +1,6 @@
 import { IGNORED_FIELD_CHARS_MAX, IGNORED_FIELDS_MAX } from "../limits.ts";
 import type { Reader } from "./codec.ts";
-import { visibleText } from "./visible-text.ts";
+import { escapeControls } from "./escape-controls.ts";
 
 /** Reads a request's body, with a warning for each field that Docker's API does not define. */
 export function readWithWarnings<T>(
@@ -10,7 +10,7 @@ export function readWithWarnings<T>(
   const ignored: string[] = [];
   const value = codec.read(json, "", ignored);
   const warnings = ignored.slice(0, IGNORED_FIELDS_MAX).map((path) => {
-    const name = visibleText(path.slice(0, IGNORED_FIELD_CHARS_MAX));
+    const name = escapeControls(path.slice(0, IGNORED_FIELD_CHARS_MAX));
     return `The field ${name} was ignored: Docker's API does not define it.`;
   });
   const more = ignored.length - warnings.length;

@@ -15,12 +15,12 @@ export function field<T>(name: string, codec: Codec<T>): Field<T> {
 }
 
 /** A field that is always written, unless it is absent. */
-export function shown<T>(name: string, codec: Codec<T>): Field<T> {
+export function alwaysWritten<T>(name: string, codec: Codec<T>): Field<T> {
   return { name, codec, isShown: true };
 }
 
 /** A Docker field with fixed behaviour: only `values` are accepted, and they all mean the same. */
-export interface Settled {
+export interface FixedField {
   readonly values: readonly (string | number | boolean)[];
   /** Why other values are unsupported; appended to the error message. By default, the message lists the values. */
   readonly reason?: string;
@@ -29,11 +29,11 @@ export interface Settled {
 }
 
 /** How each field of one of Docker's objects is handled. */
-export interface Table<T> {
+export interface FieldTable<T> {
   readonly fields: { readonly [K in keyof T]-?: Field<T[K]> };
   /** Fields that are refused unless they are zero, each with the reason to append to the error message. */
   readonly refused?: Readonly<Record<string, string>>;
-  readonly settled?: Readonly<Record<string, Settled>>;
+  readonly settled?: Readonly<Record<string, FixedField>>;
   /** Whether unknown fields are refused, so that a misspelt `DryRun` cannot execute the request. */
   readonly isStrict?: boolean;
 }
@@ -53,7 +53,10 @@ export const tables: RecordCodec<unknown>[] = [];
  * Creates the codec of an object. Each field that Docker defines is carried out or refused. As in Go, other fields are
  * ignored, and so is the case of names.
  */
-export function record<T extends object, J = unknown>(name: string, table: Table<T>): Codec<T, J> {
+export function record<T extends object, J = unknown>(
+  name: string,
+  table: FieldTable<T>,
+): Codec<T, J> {
   const { refused = {}, settled = {}, isStrict = false } = table;
   const fields = Object.entries(table.fields) as [keyof T & string, Field<unknown>][];
   const outcomes = new Map([
@@ -116,7 +119,7 @@ export function entriesOf(json: unknown, path: string): [string, unknown][] {
   return Object.entries(json);
 }
 
-function requireSettled(field: string, rule: Settled, given: unknown): void {
+function requireSettled(field: string, rule: FixedField, given: unknown): void {
   if (isAbsent(given)) return;
   const word = typeof given === "string" ? given.toLowerCase() : given;
   if (rule.values.some((value) => value === word)) return;
@@ -124,7 +127,7 @@ function requireSettled(field: string, rule: Settled, given: unknown): void {
 }
 
 /** Returns the part of the error message that follows the field name. */
-function refusalOf({ values, reason }: Settled): string {
+function refusalOf({ values, reason }: FixedField): string {
   if (reason !== undefined) return `cannot be changed: ${reason}`;
   const known = values.filter((value) => value !== "").map((value) => JSON.stringify(value));
   return `can only be ${known.join(" or ")}`;

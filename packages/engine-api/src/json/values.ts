@@ -1,6 +1,6 @@
 import { EngineApiError, unimplemented } from "../errors.ts";
 import { type Codec, convert, invalidJson, isAbsent, isZero } from "./codec.ts";
-import { entriesOf, type Field, record, type Table } from "./record.ts";
+import { entriesOf, type Field, record, type FieldTable } from "./record.ts";
 import { fromNanoseconds, toNanoseconds } from "./times.ts";
 
 function scalar<T>(zero: T, accepts: (json: unknown) => boolean, expected: string): Codec<T> {
@@ -28,7 +28,7 @@ export const count: Codec<number> = scalar(
   (json) => Number.isSafeInteger(json) && Number(json) >= 0,
   "a whole number from 0",
 );
-export const fraction: Codec<number> = scalar(0, (json) => typeof json === "number", "a number");
+export const float: Codec<number> = scalar(0, (json) => typeof json === "number", "a number");
 
 /** Converts between milliseconds and the integer nanoseconds of Docker's JSON. */
 export const duration: Codec<number> = convert(
@@ -69,7 +69,7 @@ export function invalid(name: string): (word: string) => string {
  * @param zero - The meaning of an empty string. Default: it is refused.
  * @param refused - Values of Docker that are not supported, each with its error text.
  */
-export function word<const T extends string>(
+export function enumeration<const T extends string>(
   unknown: (word: string) => string,
   words: readonly T[],
   zero?: NoInfer<T>,
@@ -92,14 +92,14 @@ export function word<const T extends string>(
 export function wrapped<T>(
   name: string,
   only: Field<T>,
-  others?: Omit<Table<object>, "fields">,
+  others?: Omit<FieldTable<object>, "fields">,
 ): Codec<T> {
   const object = record<{ value: T }>(name, { ...others, fields: { value: only } });
   return convert(object, { read: ({ value }) => value, write: (value) => ({ value }) });
 }
 
 /** A value that may be absent. A zero value counts as absent. */
-export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
+export function zeroAsAbsent<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
     read: (json, path, ignored) => (isZero(json) ? undefined : codec.read(json, path, ignored)),
     write: (value, style) => (value === undefined ? undefined : codec.write(value, style)),
@@ -110,12 +110,12 @@ export function optional<T>(codec: Codec<T>): Codec<T | undefined> {
 export function nullable<T>(codec: Codec<T>): Codec<T | undefined> {
   return {
     read: (json, path, ignored) => (isAbsent(json) ? undefined : codec.read(json, path, ignored)),
-    write: optional(codec).write,
+    write: zeroAsAbsent(codec).write,
   };
 }
 
 /** A value that defaults to `fallback`. */
-export function orElse<T>(codec: Codec<T>, fallback: T): Codec<T> {
+export function withDefault<T>(codec: Codec<T>, fallback: T): Codec<T> {
   return {
     read: (json, path, ignored) => (isAbsent(json) ? fallback : codec.read(json, path, ignored)),
     write: codec.write,
@@ -126,9 +126,9 @@ export function orElse<T>(codec: Codec<T>, fallback: T): Codec<T> {
  * A value that defaults to `fallback`. The default is written only on request, since Docker omits what the user did not
  * set.
  */
-export function orHidden<T>(codec: Codec<T>, fallback: T): Codec<T> {
+export function withHiddenDefault<T>(codec: Codec<T>, fallback: T): Codec<T> {
   return {
-    read: orElse(codec, fallback).read,
+    read: withDefault(codec, fallback).read,
     write: (value, style) =>
       !style.insertDefaults && isSame(value, fallback) ? undefined : codec.write(value, style),
   };

@@ -19,7 +19,7 @@ const LINE_END = Buffer.from("\n");
 const STREAMS = { stdout: 1, stderr: 2, systemError: 3 } as const;
 
 /** The format that the client wants. */
-export interface LogShape {
+export interface LogFormat {
   /** Whether the task has a terminal. Its output is sent without frames. */
   readonly tty: boolean;
   readonly timestamps: boolean;
@@ -35,7 +35,7 @@ export interface LineEncoder {
   take(): Uint8Array;
 }
 
-export function createLineEncoder(shape: LogShape): LineEncoder {
+export function createLineEncoder(shape: LogFormat): LineEncoder {
   let parts: Uint8Array[] = [];
   let length = 0;
   const timestamp = createTimestamps();
@@ -59,7 +59,7 @@ export function createLineEncoder(shape: LogShape): LineEncoder {
 }
 
 /** Encodes a message of the server itself. The docker command prints it as an error and ends. */
-export function encodeLogNotice(text: string, { tty }: Pick<LogShape, "tty">): Uint8Array {
+export function encodeLogNotice(text: string, { tty }: Pick<LogFormat, "tty">): Uint8Array {
   const bytes = Buffer.from(text);
   return tty ? bytes : encodeFrame("systemError", bytes);
 }

@@ -1,11 +1,11 @@
 import type { LogFinding, LogSearch, Node, NodeLogs } from "@waggle/swarm-state";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import type { LogsPort } from "../ports.ts";
-import type { FoundLine, FoundLines } from "./found-lines.ts";
+import type { FoundLine, SearchResultWriter } from "./search-result-writer.ts";
 import type { OtherLog } from "./stream-logs.ts";
 
 /** Opens a node's logs. Rejects with the reason if the node cannot be queried. */
-export async function reachLogs(port: LogsPort, node: Node): Promise<NodeLogs> {
+export async function openNodeLogs(port: LogsPort, node: Node): Promise<NodeLogs> {
   if (port.ofNode === undefined) throw unimplemented("this manager cannot search logs");
   if (node.status.state === "down") throw new EngineApiError(503, "it is down");
   return port.ofNode(node);
@@ -18,11 +18,11 @@ export async function reachLogs(port: LogsPort, node: Node): Promise<NodeLogs> {
 export function searchNodes(
   nodes: readonly Node[],
   search: LogSearch,
-  { port, output, signal }: { port: LogsPort; output: FoundLines; signal: AbortSignal },
+  { port, output, signal }: { port: LogsPort; output: SearchResultWriter; signal: AbortSignal },
 ): Promise<OtherLog<Node>[]> {
   async function* ask(node: Node): AsyncGenerator<LogFinding> {
     try {
-      yield* (await reachLogs(port, node)).search(search, signal);
+      yield* (await openNodeLogs(port, node)).search(search, signal);
     } catch (error) {
       output.fail(node, error);
     }

@@ -4,7 +4,7 @@ import type { Task } from "@waggle/swarm-state";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { toApiError } from "../errors.ts";
 import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
-import { createTurns } from "../http/turns.ts";
+import { createTimeSlicer } from "../http/time-slicer.ts";
 import {
   LOG_FAILURES_MAX,
   LOG_FOLLOW_INTERVAL_MS,
@@ -13,11 +13,11 @@ import {
   LOG_TURN_MS,
 } from "../limits.ts";
 import type { LogLine, LogOptions, LogsPort } from "../ports.ts";
-import { createLineEncoder, encodeLogNotice, type LogShape } from "./encode-lines.ts";
+import { createLineEncoder, encodeLogNotice, type LogFormat } from "./encode-lines.ts";
 import { LogMerge, type TaskLines } from "./merge.ts";
 
 export type LogStreamOptions = Omit<LogOptions, "signal" | "onBacklog" | "readAheadBytes"> &
-  LogShape;
+  LogFormat;
 
 /** The tasks whose output a client reads. */
 export interface LogSource {
@@ -40,7 +40,7 @@ export interface LogOutput<T> {
   take(): Uint8Array;
 }
 
-const turns = createTurns(LOG_TURN_MS);
+const turns = createTimeSlicer(LOG_TURN_MS);
 
 /**
  * Writes the output of all tasks to the response, sorted by time. If one task cannot be read, the others continue, and
@@ -69,7 +69,7 @@ export async function streamLogs(
 export async function writeLogs<T extends Pick<Task, "id">>(
   response: ServerResponse,
   port: LogsPort,
-  options: Omit<LogStreamOptions, keyof LogShape>,
+  options: Omit<LogStreamOptions, keyof LogFormat>,
   source: LogSource & { readonly others: readonly OtherLog<T>[]; readonly output: LogOutput<T> },
 ): Promise<void> {
   const { others, output } = source;

@@ -17,7 +17,7 @@ export function asEngineNetwork(name: string): EngineNetwork | undefined {
 }
 
 /** All networks that {@link lookUpNetwork} could find for these texts. */
-export async function networksCalled(
+export async function listNetworkCandidates(
   control: Pick<FullControlApi, "listNetworks">,
   texts: readonly string[],
 ): Promise<readonly Network[]> {
@@ -43,7 +43,7 @@ export async function resolveNetworks(ports: EnginePorts, spec: ServiceSpec): Pr
   const { networks: named = [] } = spec.task;
   if (named.length === 0) return spec;
   const names = named.map(({ networkId }) => networkId);
-  const networks = await networksCalled(requireControl(ports), names);
+  const networks = await listNetworkCandidates(requireControl(ports), names);
   const resolved: NetworkReference[] = [];
   // One after the other, so that the first unknown name ends the search.
   for (const reference of named) {

@@ -8,7 +8,7 @@ import type {
 import type { NetworkAddress, Task } from "@waggle/swarm-state";
 import { requireControl } from "../control/control.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
-import { type Named, objectsCalled } from "../filters.ts";
+import { type Named, matchByIdOrName } from "../filters.ts";
 import type { Exchange } from "../http/exchange.ts";
 import { type NetworksById, networksById } from "../objects/network.ts";
 
@@ -17,7 +17,7 @@ import { type NetworksById, networksById } from "../objects/network.ts";
  * @throws EngineApiError 404 if nothing matches, 400 if several objects do.
  */
 export function lookUp<T extends Named>(objects: readonly T[], kind: string, wanted: string): T {
-  return onlyOne(objectsCalled(objects, wanted), kind, wanted);
+  return onlyOne(matchByIdOrName(objects, wanted), kind, wanted);
 }
 
 /**
@@ -33,7 +33,7 @@ export async function findId(
 }
 
 /** Reads the networks in which the objects have addresses. */
-export async function findNetworksOf<T>(
+export async function findAttachedNetworks<T>(
   control: Pick<FullControlApi, "listNetworks">,
   objects: readonly T[],
   addressesOf: (object: T) => readonly NetworkAddress[] | undefined,

@@ -1,9 +1,9 @@
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, replicaNumber, type Task, type TaskAccess } from "@waggle/swarm-state";
 import { controlOf } from "../control/control.ts";
-import { askEngine } from "../engine/ask-engine.ts";
+import { queryEngine } from "../engine/query-engine.ts";
 import { forwardToEngine } from "../engine/forward.ts";
-import { passOnWithNetworkNames } from "../engine/network-names.ts";
+import { proxyWithNetworkNames } from "../engine/network-names.ts";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import type { Exchange, Handler, Reply } from "../http/exchange.ts";
 import { TASK_PREFIX_CHARS_MIN } from "../limits.ts";
@@ -27,7 +27,7 @@ export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise
     const tasks = await findTasks(ports, name);
     if (tasks.length === 0) return forwardContainer(exchange, name);
     const path = `/containers/${encodeURIComponent(name)}/json`;
-    if ((await askEngine(ports, { path })) !== undefined) return forwardContainer(exchange, name);
+    if ((await queryEngine(ports, { path })) !== undefined) return forwardContainer(exchange, name);
     return handler(exchange, chooseTask(tasks, name));
   };
 }
@@ -54,7 +54,7 @@ function forwardContainer(exchange: Exchange, name: string): Promise<Reply> {
       ? new EngineApiError(404, `${message}: tasks cannot be found while the swarm has no leader`)
       : new EngineApiError(404, message, { reason: "no-such-container" });
   }
-  return isInspection ? passOnWithNetworkNames(exchange) : forwardToEngine(exchange);
+  return isInspection ? proxyWithNetworkNames(exchange) : forwardToEngine(exchange);
 }
 
 /** Finds tasks by name. Returns none without a leader, because local containers must not depend on the swarm. */
@@ -76,11 +76,11 @@ async function tasksNamed(control: FullControlApi, name: string): Promise<readon
     const ids = await control.findIds({ kind: "task", text: name });
     return ids.length === 0 ? [] : control.listTasks({ idPrefixes: ids });
   }
-  return tasksOfReplica(control, name);
+  return listReplicaTasks(control, name);
 }
 
 /** All tasks of the replica with this name, including those that have ended. None for other names. */
-export async function tasksOfReplica(
+export async function listReplicaTasks(
   control: FullControlApi,
   name: string,
 ): Promise<readonly Task[]> {

@@ -2,7 +2,7 @@ import { DEFAULT_STOP_GRACE_PERIOD_MS } from "@waggle/swarm-state";
 import type { ContainerSpec, Device, FileReference, HealthCheck } from "@waggle/swarm-state";
 import type { ImageCopy, Privileges } from "@waggle/swarm-state";
 import { type Codec, convert } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
 import {
   count,
   duration,
@@ -11,12 +11,12 @@ import {
   invalid,
   list,
   nullable,
-  optional,
-  orHidden,
+  zeroAsAbsent,
+  withHiddenDefault,
   text,
   textMap,
   texts,
-  word,
+  enumeration,
   wrapped,
 } from "../json/values.ts";
 import { mount } from "./mount.ts";
@@ -28,31 +28,35 @@ const profile = convert(text, {
   write: (json) => Buffer.from(json).toString("base64"),
 });
 
-const seccompMode = word(invalid("Seccomp mode"), ["default", "unconfined", "custom"], "default");
+const seccompMode = enumeration(
+  invalid("Seccomp mode"),
+  ["default", "unconfined", "custom"],
+  "default",
+);
 
 const seccompOptions = record("SeccompOpts", {
   fields: { mode: field("Mode", seccompMode), profile: field("Profile", profile) },
 });
 
-const appArmorMode = word(invalid("AppArmor mode"), ["default", "disabled"], "default");
+const appArmorMode = enumeration(invalid("AppArmor mode"), ["default", "disabled"], "default");
 
 const seLinuxContext = record("SELinuxContext", {
   fields: {
-    disable: shown("Disable", flag),
-    user: shown("User", text),
-    role: shown("Role", text),
-    type: shown("Type", text),
-    level: shown("Level", text),
+    disable: alwaysWritten("Disable", flag),
+    user: alwaysWritten("User", text),
+    role: alwaysWritten("Role", text),
+    type: alwaysWritten("Type", text),
+    level: alwaysWritten("Level", text),
   },
 });
 
 export const privileges: Codec<Privileges> = record<Privileges>("Privileges", {
   fields: {
-    seLinux: field("SELinuxContext", optional(seLinuxContext)),
-    seccomp: field("Seccomp", optional(seccompOptions)),
-    appArmor: field("AppArmor", optional(wrapped("AppArmorOpts", field("Mode", appArmorMode)))),
-    noNewPrivileges: shown("NoNewPrivileges", {
-      read: optional(flag).read,
+    seLinux: field("SELinuxContext", zeroAsAbsent(seLinuxContext)),
+    seccomp: field("Seccomp", zeroAsAbsent(seccompOptions)),
+    appArmor: field("AppArmor", zeroAsAbsent(wrapped("AppArmorOpts", field("Mode", appArmorMode)))),
+    noNewPrivileges: alwaysWritten("NoNewPrivileges", {
+      read: zeroAsAbsent(flag).read,
       write: (isSet) => isSet === true,
     }),
   },
@@ -74,20 +78,24 @@ type DnsConfig = NonNullable<ContainerSpec["dns"]>;
 
 const dnsConfig = record<DnsConfig>("DNSConfig", {
   fields: {
-    servers: field("Nameservers", optional(texts)),
-    search: field("Search", optional(texts)),
-    options: field("Options", optional(texts)),
+    servers: field("Nameservers", zeroAsAbsent(texts)),
+    search: field("Search", zeroAsAbsent(texts)),
+    options: field("Options", zeroAsAbsent(texts)),
   },
 });
 
 /** Written even if it is empty, as the docker command sends it. */
 const dns: Codec<DnsConfig | undefined> = {
-  read: optional(dnsConfig).read,
+  read: zeroAsAbsent(dnsConfig).read,
   write: (value, style) => dnsConfig.write(value ?? {}, style),
 };
 
 const ulimit = record("Ulimit", {
-  fields: { name: shown("Name", text), soft: shown("Soft", integer), hard: shown("Hard", integer) },
+  fields: {
+    name: alwaysWritten("Name", text),
+    soft: alwaysWritten("Soft", integer),
+    hard: alwaysWritten("Hard", integer),
+  },
 });
 
 const device = record<Device>("DeviceMapping", {
@@ -100,18 +108,18 @@ const device = record<Device>("DeviceMapping", {
 
 const fileTarget = record("FileTarget", {
   fields: {
-    name: shown("Name", text),
-    uid: shown("UID", text),
-    gid: shown("GID", text),
-    mode: shown("Mode", count),
+    name: alwaysWritten("Name", text),
+    uid: alwaysWritten("UID", text),
+    gid: alwaysWritten("GID", text),
+    mode: alwaysWritten("Mode", count),
   },
 });
 
 function fileReference(kind: "Secret" | "Config", refused = {}): Codec<FileReference> {
   const fields = {
-    file: shown("File", fileTarget),
-    id: shown(`${kind}ID`, text),
-    name: shown(`${kind}Name`, text),
+    file: alwaysWritten("File", fileTarget),
+    id: alwaysWritten(`${kind}ID`, text),
+    name: alwaysWritten(`${kind}Name`, text),
   };
   return record(`${kind}Reference`, { fields, refused });
 }
@@ -147,30 +155,33 @@ export const containerSpec: Codec<PlainContainerSpec> = record<PlainContainerSpe
       hostname: field("Hostname", text),
       env: field("Env", texts),
       dir: field("Dir", text),
-      bundle: field("Bundle", optional(text)),
+      bundle: field("Bundle", zeroAsAbsent(text)),
       user: field("User", text),
-      groups: field("Groups", optional(texts)),
-      privileges: field("Privileges", optional(privileges)),
-      init: shown("Init", nullable(flag)),
+      groups: field("Groups", zeroAsAbsent(texts)),
+      privileges: field("Privileges", zeroAsAbsent(privileges)),
+      init: alwaysWritten("Init", nullable(flag)),
       stopSignal: field("StopSignal", stopSignal),
       tty: field("TTY", flag),
-      openStdin: field("OpenStdin", optional(flag)),
+      openStdin: field("OpenStdin", zeroAsAbsent(flag)),
       readOnly: field("ReadOnly", flag),
-      mounts: field("Mounts", optional(list(mount))),
-      stopGracePeriodMs: shown("StopGracePeriod", orHidden(duration, DEFAULT_STOP_GRACE_PERIOD_MS)),
-      healthCheck: field("Healthcheck", optional(healthConfig)),
-      hosts: field("Hosts", optional(texts)),
-      dns: shown("DNSConfig", dns),
-      secrets: field("Secrets", optional(list(secretReference))),
-      configs: field("Configs", optional(list(configReference))),
-      sysctls: field("Sysctls", optional(textMap)),
-      capabilityAdd: field("CapabilityAdd", optional(texts)),
-      capabilityDrop: field("CapabilityDrop", optional(texts)),
-      ulimits: field("Ulimits", optional(list(ulimit))),
-      oomScoreAdjust: field("OomScoreAdj", optional(integer)),
-      privileged: field("Privileged", optional(flag)),
-      hostPid: field("HostPID", optional(flag)),
-      devices: field("Devices", optional(list(device))),
+      mounts: field("Mounts", zeroAsAbsent(list(mount))),
+      stopGracePeriodMs: alwaysWritten(
+        "StopGracePeriod",
+        withHiddenDefault(duration, DEFAULT_STOP_GRACE_PERIOD_MS),
+      ),
+      healthCheck: field("Healthcheck", zeroAsAbsent(healthConfig)),
+      hosts: field("Hosts", zeroAsAbsent(texts)),
+      dns: alwaysWritten("DNSConfig", dns),
+      secrets: field("Secrets", zeroAsAbsent(list(secretReference))),
+      configs: field("Configs", zeroAsAbsent(list(configReference))),
+      sysctls: field("Sysctls", zeroAsAbsent(textMap)),
+      capabilityAdd: field("CapabilityAdd", zeroAsAbsent(texts)),
+      capabilityDrop: field("CapabilityDrop", zeroAsAbsent(texts)),
+      ulimits: field("Ulimits", zeroAsAbsent(list(ulimit))),
+      oomScoreAdjust: field("OomScoreAdj", zeroAsAbsent(integer)),
+      privileged: field("Privileged", zeroAsAbsent(flag)),
+      hostPid: field("HostPID", zeroAsAbsent(flag)),
+      devices: field("Devices", zeroAsAbsent(list(device))),
     },
     settled: { Isolation: { values: ["", "default"], shows: "default" } },
   },

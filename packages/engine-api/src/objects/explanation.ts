@@ -13,7 +13,7 @@ import type {
   PreviewedTask,
 } from "@waggle/swarm-manager";
 import { toTime } from "../json/times.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 
 type OfAnyKind<T> = Omit<T, "kind"> & { readonly kind: string };
 
@@ -24,7 +24,7 @@ export function writeExplanation({
 }: OfAnyKind<Explanation>): ExplanationJson {
   return {
     ...writeNamed(object),
-    Summary: visibleText(summary),
+    Summary: escapeControls(summary),
     Findings: findings.map(writeFinding),
   };
 }
@@ -44,16 +44,16 @@ export function writePreview(preview: ChangePreview): PlanJson {
 }
 
 function writeNamed({ kind, id, name }: OfAnyKind<NamedObject>): NamedJson {
-  return { Kind: kind, ID: id, Name: visibleText(name) };
+  return { Kind: kind, ID: id, Name: escapeControls(name) };
 }
 
 function writeFinding(finding: Finding): FindingJson {
   return {
     Cause: finding.cause,
     Severity: finding.severity,
-    Text: visibleText(finding.text),
-    Details: finding.details.map(visibleText),
-    Advice: finding.advice.map(visibleText),
+    Text: escapeControls(finding.text),
+    Details: finding.details.map(escapeControls),
+    Advice: finding.advice.map(escapeControls),
     Time: finding.atMs === undefined ? null : toTime(finding.atMs),
     Related: finding.related.map(writeNamed),
   };
@@ -62,9 +62,9 @@ function writeFinding(finding: Finding): FindingJson {
 function writePreviewed({ service, name, taskId, node, reason }: PreviewedTask): PlannedTaskJson {
   return {
     Service: { ID: service.id, Name: service.name },
-    Name: visibleText(name),
+    Name: escapeControls(name),
     ...(taskId !== "" && { TaskID: taskId }),
-    ...(node && { Node: { ID: node.id, Hostname: visibleText(node.name) } }),
-    ...(reason !== "" && { Reason: visibleText(reason) }),
+    ...(node && { Node: { ID: node.id, Hostname: escapeControls(node.name) } }),
+    ...(reason !== "" && { Reason: escapeControls(reason) }),
   };
 }

@@ -1,10 +1,10 @@
 import type { FileSpecJson } from "@waggle/client";
 import type { FileContent } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
-import { optional, text, textMap, word, wrapped } from "../json/values.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
+import { zeroAsAbsent, text, textMap, enumeration, wrapped } from "../json/values.ts";
 
-const driverName = word((name) => `unknown templating driver: ${name}`, ["golang"]);
+const driverName = enumeration((name) => `unknown templating driver: ${name}`, ["golang"]);
 
 const templating = wrapped("Templating", field("Name", driverName), {
   refused: { Options: "the templating driver golang has none" },
@@ -12,9 +12,9 @@ const templating = wrapped("Templating", field("Name", driverName), {
 
 const fields = {
   name: field("Name", text),
-  labels: shown("Labels", textMap),
+  labels: alwaysWritten("Labels", textMap),
   data: field("Data", text),
-  templating: field("Templating", optional(templating)),
+  templating: field("Templating", zeroAsAbsent(templating)),
 };
 
 /** The spec of each kind. */

@@ -6,20 +6,20 @@ import {
   flag,
   invalid,
   list,
-  optional,
+  zeroAsAbsent,
   text,
   textMap,
   texts,
-  word,
+  enumeration,
 } from "../json/values.ts";
 
 const bindOptions = record<NonNullable<Mount["bind"]>>("BindOptions", {
   fields: {
-    propagation: field("Propagation", optional(text)),
-    nonRecursive: field("NonRecursive", optional(flag)),
-    createMountpoint: field("CreateMountpoint", optional(flag)),
-    readOnlyNonRecursive: field("ReadOnlyNonRecursive", optional(flag)),
-    readOnlyForceRecursive: field("ReadOnlyForceRecursive", optional(flag)),
+    propagation: field("Propagation", zeroAsAbsent(text)),
+    nonRecursive: field("NonRecursive", zeroAsAbsent(flag)),
+    createMountpoint: field("CreateMountpoint", zeroAsAbsent(flag)),
+    readOnlyNonRecursive: field("ReadOnlyNonRecursive", zeroAsAbsent(flag)),
+    readOnlyForceRecursive: field("ReadOnlyForceRecursive", zeroAsAbsent(flag)),
   },
 });
 
@@ -30,10 +30,10 @@ export const driver: Codec<LogDriver> = record("Driver", {
 
 const volumeOptions = record<NonNullable<Mount["volume"]>>("VolumeOptions", {
   fields: {
-    noCopy: field("NoCopy", optional(flag)),
-    labels: field("Labels", optional(textMap)),
-    subpath: field("Subpath", optional(text)),
-    driver: field("DriverConfig", optional(driver)),
+    noCopy: field("NoCopy", zeroAsAbsent(flag)),
+    labels: field("Labels", zeroAsAbsent(textMap)),
+    subpath: field("Subpath", zeroAsAbsent(text)),
+    driver: field("DriverConfig", zeroAsAbsent(driver)),
   },
 });
 
@@ -45,13 +45,13 @@ const mountOption = convert(texts, {
 
 const tmpfsOptions = record<NonNullable<Mount["tmpfs"]>>("TmpfsOptions", {
   fields: {
-    sizeBytes: field("SizeBytes", optional(count)),
-    mode: field("Mode", optional(count)),
-    options: field("Options", optional(list(mountOption))),
+    sizeBytes: field("SizeBytes", zeroAsAbsent(count)),
+    mode: field("Mode", zeroAsAbsent(count)),
+    options: field("Options", zeroAsAbsent(list(mountOption))),
   },
 });
 
-const mountType = word(
+const mountType = enumeration(
   invalid("MountType"),
   ["bind", "volume", "tmpfs", "image", "bundle"],
   "bind",
@@ -67,9 +67,9 @@ export const mount: Codec<Mount> = record<Mount>("Mount", {
     source: field("Source", text),
     target: field("Target", text),
     readOnly: field("ReadOnly", flag),
-    bind: field("BindOptions", optional(bindOptions)),
-    volume: field("VolumeOptions", optional(volumeOptions)),
-    tmpfs: field("TmpfsOptions", optional(tmpfsOptions)),
+    bind: field("BindOptions", zeroAsAbsent(bindOptions)),
+    volume: field("VolumeOptions", zeroAsAbsent(volumeOptions)),
+    tmpfs: field("TmpfsOptions", zeroAsAbsent(tmpfsOptions)),
   },
   settled: {
     // Only relevant for Docker Desktop. On Linux all values mean the same.

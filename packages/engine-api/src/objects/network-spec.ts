@@ -2,15 +2,15 @@ import type { Labels, NetworkSpec } from "@waggle/swarm-state";
 import { EngineApiError, unimplemented } from "../errors.ts";
 import type { Reader } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
-import { flag, list, optional, text, textMap, wrapped } from "../json/values.ts";
+import { flag, list, zeroAsAbsent, text, textMap, wrapped } from "../json/values.ts";
 
 type Addressing = NonNullable<NetworkSpec["addressing"]>;
 
 const ipamConfig = record<Addressing>("IPAMConfig", {
   fields: {
     subnet: field("Subnet", text),
-    range: field("IPRange", optional(text)),
-    gateway: field("Gateway", optional(text)),
+    range: field("IPRange", zeroAsAbsent(text)),
+    gateway: field("Gateway", zeroAsAbsent(text)),
   },
   refused: {
     AuxiliaryAddresses: "use IPRange to keep addresses free",
@@ -82,7 +82,7 @@ const networkRequest = record("NetworkCreateRequest", {
     attachable: field("Attachable", flag),
     ingress: field("Ingress", flag),
     enableIpv6: field("EnableIPv6", flag),
-    subnets: field("IPAM", optional(ipam)),
+    subnets: field("IPAM", zeroAsAbsent(ipam)),
   },
   settled: {
     Scope: { values: ["", "swarm"] },

@@ -4,9 +4,9 @@ import { hostnameOf } from "@waggle/swarm-state";
 import type { Availability, Node, NodeDescription, NodeSpec } from "@waggle/swarm-state";
 import { conditionsOf, routePortsOf } from "@waggle/swarm-state/internal";
 import type { Codec } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
-import { invalid, text, textMap, word } from "../json/values.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
+import { invalid, text, textMap, enumeration } from "../json/values.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { writeTlsInfo } from "./cluster.ts";
 import { writeMeta } from "./meta.ts";
 import { writeGenericResources } from "./resources.ts";
@@ -16,29 +16,29 @@ export const AVAILABILITIES: readonly Availability[] = ["active", "pause", "drai
 export const nodeSpec: Codec<NodeSpec, NodeSpecJson> = record("NodeSpec", {
   fields: {
     name: field("Name", text),
-    labels: shown("Labels", textMap),
-    role: field("Role", word(invalid("Role"), ["worker", "manager"])),
-    availability: field("Availability", word(invalid("Availability"), AVAILABILITIES)),
+    labels: alwaysWritten("Labels", textMap),
+    role: field("Role", enumeration(invalid("Role"), ["worker", "manager"])),
+    availability: field("Availability", enumeration(invalid("Availability"), AVAILABILITIES)),
   },
 });
 
 export function writeNode({ node, manager }: NodeView): NodeJson {
   const { status, description } = node;
   const conditions = conditionsOf(node).map(({ kind, subject, message }) => ({
-    Kind: visibleText(kind),
-    Subject: subject && visibleText(subject),
-    Message: visibleText(message),
+    Kind: escapeControls(kind),
+    Subject: subject && escapeControls(subject),
+    Message: escapeControls(message),
   }));
   return {
     ...writeMeta(node),
     Spec: nodeSpec.write(node.spec, { insertDefaults: false }),
     Description:
       description === undefined
-        ? { Hostname: visibleText(hostnameOf(node)) || undefined }
+        ? { Hostname: escapeControls(hostnameOf(node)) || undefined }
         : { ...writeDescription(description), WagglePorts: writePorts(node) },
     Status: {
       State: status.state,
-      Message: visibleText(status.message) || conditions[0]?.Message,
+      Message: escapeControls(status.message) || conditions[0]?.Message,
       // Not part of Docker's API. The docker command shows only the message.
       Conditions: conditions.length > 0 ? conditions : undefined,
       Addr: hostOf(status.address) || undefined,
@@ -73,7 +73,7 @@ function writePorts(node: Node): NodeJson["Description"]["WagglePorts"] {
 
 function writeDescription(description: NodeDescription): NodeJson["Description"] {
   return {
-    Hostname: visibleText(description.hostname),
+    Hostname: escapeControls(description.hostname),
     Platform: {
       Architecture: description.platform.architecture,
       OS: description.platform.os,
@@ -93,7 +93,7 @@ function writeDescription(description: NodeDescription): NodeJson["Description"]
     },
     TLSInfo: writeTlsInfo(description.tls),
     // Not part of Docker's API.
-    WaggleVersion: visibleText(description.version ?? earlierVersion(description)) || undefined,
+    WaggleVersion: escapeControls(description.version ?? earlierVersion(description)) || undefined,
   };
 }
 

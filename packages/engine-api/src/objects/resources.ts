@@ -1,8 +1,8 @@
 import type { GenericResourceJson } from "@waggle/client";
 import type { GenericResource, TaskSpec } from "@waggle/swarm-state";
 import type { Codec } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
-import { count, integer, list, optional, text, wrapped } from "../json/values.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
+import { count, integer, list, zeroAsAbsent, text, wrapped } from "../json/values.ts";
 
 /** Resource limits and reservations of a task. */
 export type Resources = Pick<TaskSpec, "limits" | "reservations">;
@@ -21,19 +21,19 @@ const amounts = {
 };
 
 const limit = record<Omit<Resources["limits"], "generic">>("Limit", {
-  fields: { ...amounts, pids: field("Pids", optional(count)) },
+  fields: { ...amounts, pids: field("Pids", zeroAsAbsent(count)) },
 });
 
 const reservation = record<Omit<Resources["reservations"], "pids">>("Resources", {
-  fields: { ...amounts, generic: field("GenericResources", optional(list(generic))) },
+  fields: { ...amounts, generic: field("GenericResources", zeroAsAbsent(list(generic))) },
 });
 
 const NO_SWAP = "use of swap is a setting of the machine";
 
 export const resources: Codec<Resources> = record<Resources>("ResourceRequirements", {
   fields: {
-    limits: shown("Limits", limit),
-    reservations: shown("Reservations", reservation),
+    limits: alwaysWritten("Limits", limit),
+    reservations: alwaysWritten("Reservations", reservation),
   },
   refused: { SwapBytes: NO_SWAP, MemorySwappiness: NO_SWAP },
 });

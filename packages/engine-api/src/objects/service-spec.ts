@@ -4,38 +4,41 @@ import type { RestartPolicy, ServiceSpec, UpdateConfig } from "@waggle/swarm-sta
 import type { ServiceMode } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
 import {
   count,
   duration,
-  fraction,
+  float,
   nullable,
-  orElse,
-  orHidden,
+  withDefault,
+  withHiddenDefault,
   text,
   textMap,
-  word,
+  enumeration,
   wrapped,
 } from "../json/values.ts";
 import { endpointSpec } from "./endpoint-spec.ts";
 import { networkAttachments, taskSpec } from "./task-spec.ts";
 
-const replicatedService = wrapped("ReplicatedService", shown("Replicas", orElse(count, 1)));
+const replicatedService = wrapped(
+  "ReplicatedService",
+  alwaysWritten("Replicas", withDefault(count, 1)),
+);
 
 const replicatedJob = record("ReplicatedJob", {
   fields: {
-    maxConcurrent: shown("MaxConcurrent", orElse(count, 1)),
-    totalCompletions: shown("TotalCompletions", nullable(count)),
+    maxConcurrent: alwaysWritten("MaxConcurrent", withDefault(count, 1)),
+    totalCompletions: alwaysWritten("TotalCompletions", nullable(count)),
   },
 });
 
 /** Docker has one field per mode. Exactly one is set, if only to an empty object. */
 const modeFields = record("ServiceMode", {
   fields: {
-    replicas: shown("Replicated", nullable(replicatedService)),
-    global: shown("Global", nullable(record<object>("GlobalService", { fields: {} }))),
-    job: shown("ReplicatedJob", nullable(replicatedJob)),
-    globalJob: shown("GlobalJob", nullable(record<object>("GlobalJob", { fields: {} }))),
+    replicas: alwaysWritten("Replicated", nullable(replicatedService)),
+    global: alwaysWritten("Global", nullable(record<object>("GlobalService", { fields: {} }))),
+    job: alwaysWritten("ReplicatedJob", nullable(replicatedJob)),
+    globalJob: alwaysWritten("GlobalJob", nullable(record<object>("GlobalJob", { fields: {} }))),
   },
 });
 
@@ -64,20 +67,27 @@ function isJob({ type }: ServiceMode): boolean {
 /** Go omits a zero here, so zero means the default. */
 const monitor: Codec<number> = {
   read: (json, path) => duration.read(json, path) || DEFAULT_UPDATE_CONFIG.monitorMs,
-  write: orHidden(duration, DEFAULT_UPDATE_CONFIG.monitorMs).write,
+  write: withHiddenDefault(duration, DEFAULT_UPDATE_CONFIG.monitorMs).write,
 };
 
 const unrecognized = (name: string) => (given: string) => `unrecognized update ${name} ${given}`;
-const action = word(unrecognized("failure action"), ["pause", "continue", "rollback"], "pause");
+const action = enumeration(
+  unrecognized("failure action"),
+  ["pause", "continue", "rollback"],
+  "pause",
+);
 
 const updateFields = record<UpdateConfig>("UpdateConfig", {
   fields: {
-    parallelism: shown("Parallelism", count),
+    parallelism: alwaysWritten("Parallelism", count),
     delayMs: field("Delay", duration),
     failureAction: field("FailureAction", action),
     monitorMs: field("Monitor", monitor),
-    maxFailureRatio: shown("MaxFailureRatio", fraction),
-    order: field("Order", word(unrecognized("order"), ["stop-first", "start-first"], "stop-first")),
+    maxFailureRatio: alwaysWritten("MaxFailureRatio", float),
+    order: field(
+      "Order",
+      enumeration(unrecognized("order"), ["stop-first", "start-first"], "stop-first"),
+    ),
   },
 });
 
@@ -94,9 +104,9 @@ const updateConfig: Codec<UpdateConfig | undefined> = {
 const serviceFields = record("ServiceSpec", {
   fields: {
     name: field("Name", text),
-    labels: shown("Labels", textMap),
-    task: shown("TaskTemplate", taskSpec),
-    mode: shown("Mode", serviceMode),
+    labels: alwaysWritten("Labels", textMap),
+    task: alwaysWritten("TaskTemplate", taskSpec),
+    mode: alwaysWritten("Mode", serviceMode),
     update: field("UpdateConfig", updateConfig),
     rollback: field("RollbackConfig", updateConfig),
     // Old clients put the networks here instead of into the task. As in Docker, those of the task come first.

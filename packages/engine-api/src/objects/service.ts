@@ -4,7 +4,7 @@ import type { ServiceView } from "@waggle/swarm-manager";
 import type { Service, UpdateStatus } from "@waggle/swarm-state";
 import type { WriteStyle } from "../json/codec.ts";
 import { toOptionalTime, toTime } from "../json/times.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { endpointSpec, portConfig } from "./endpoint-spec.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses } from "./network.ts";
@@ -95,6 +95,6 @@ function writeUpdateStatus(status: UpdateStatus): UpdateStatusJson {
     State: status.state.replace("-", "_") as UpdateStatusJson["State"],
     StartedAt: toTime(status.startedAtMs),
     CompletedAt: toOptionalTime(status.completedAtMs),
-    Message: visibleText(status.message),
+    Message: escapeControls(status.message),
   };
 }

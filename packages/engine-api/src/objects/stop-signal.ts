@@ -1,11 +1,11 @@
 import { DEFAULT_STOP_SIGNAL, executorFor, type ServiceSpec } from "@waggle/swarm-state";
-import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
+import { EXPLICIT_SIGTERM } from "@waggle/swarm-state/internal";
 import { type Codec, convert } from "../json/codec.ts";
 import { text } from "../json/values.ts";
 
 export const stopSignal: Codec<string> = convert<string, string>(text, {
   read: (signal) => signal,
-  write: (signal) => (signal === CHOSEN_SIGTERM ? "SIGTERM" : signal),
+  write: (signal) => (signal === EXPLICIT_SIGTERM ? "SIGTERM" : signal),
 });
 
 /** Treats a client's `SIGTERM` as overriding the image's stop signal. If the service already has it as a default, it stays a default, because clients send back what they read. */
@@ -18,6 +18,6 @@ export function withChosenSignal(spec: ServiceSpec, before?: ServiceSpec): Servi
   if (!isChosen) return spec;
   return {
     ...spec,
-    task: { ...spec.task, container: { ...container, stopSignal: CHOSEN_SIGTERM } },
+    task: { ...spec.task, container: { ...container, stopSignal: EXPLICIT_SIGTERM } },
   };
 }

@@ -3,7 +3,16 @@ import { type ClusterSpec, DEFAULT_ADDRESS_POOL, defaultClusterSpec } from "@wag
 import { unimplemented } from "../errors.ts";
 import type { Codec, Reader } from "../json/codec.ts";
 import { field, record } from "../json/record.ts";
-import { count, flag, invalid, optional, text, texts, word, wrapped } from "../json/values.ts";
+import {
+  count,
+  flag,
+  invalid,
+  zeroAsAbsent,
+  text,
+  texts,
+  enumeration,
+  wrapped,
+} from "../json/values.ts";
 import type { SwarmInitRequest, SwarmJoinRequest, SwarmRecoveryRequest } from "../ports.ts";
 import { DATA_PATH_PORT } from "./cluster.ts";
 import { AVAILABILITIES } from "./node.ts";
@@ -33,8 +42,11 @@ const addresses = {
 
 const membership = {
   ...addresses,
-  dataPathAddress: field("DataPathAddr", optional(text)),
-  availability: field("Availability", word(invalid("Availability"), AVAILABILITIES, "active")),
+  dataPathAddress: field("DataPathAddr", zeroAsAbsent(text)),
+  availability: field(
+    "Availability",
+    enumeration(invalid("Availability"), AVAILABILITIES, "active"),
+  ),
 };
 
 const initFields = record("InitRequest", {

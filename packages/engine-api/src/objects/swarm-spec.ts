@@ -8,7 +8,7 @@ import {
   DEFAULT_TASK_HISTORY_LIMIT,
 } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { field, record, shown } from "../json/record.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
 import {
   count,
   duration,
@@ -16,11 +16,11 @@ import {
   integer,
   invalid,
   nullable,
-  optional,
+  zeroAsAbsent,
   text,
   textMap,
   texts,
-  word,
+  enumeration,
   wrapped,
 } from "../json/values.ts";
 
@@ -30,13 +30,13 @@ const FIXED_TICKS = "the timeouts of Raft are fixed";
 
 const orchestration = wrapped(
   "OrchestrationConfig",
-  shown("TaskHistoryRetentionLimit", nullable(integer)),
+  alwaysWritten("TaskHistoryRetentionLimit", nullable(integer)),
 );
 
 const raftConfig = record("RaftConfig", {
   fields: {
-    snapshotInterval: shown("SnapshotInterval", optional(count)),
-    trailingEntries: shown("LogEntriesForSlowFollowers", nullable(count)),
+    snapshotInterval: alwaysWritten("SnapshotInterval", zeroAsAbsent(count)),
+    trailingEntries: alwaysWritten("LogEntriesForSlowFollowers", nullable(count)),
   },
   settled: {
     KeepOldSnapshots: { values: [0], shows: 0, reason: "only the newest snapshot is kept" },
@@ -72,10 +72,10 @@ const taskDefaults = record<object>("TaskDefaults", {
 
 const trustedProxies = record("TrustedProxies", {
   fields: {
-    subnets: shown("Subnets", texts),
-    mode: shown(
+    subnets: alwaysWritten("Subnets", texts),
+    mode: alwaysWritten(
       "ProxyProtocol",
-      word(invalid("mode of the PROXY protocol"), ["off", "optional", "required"], "off"),
+      enumeration(invalid("mode of the PROXY protocol"), ["off", "optional", "required"], "off"),
     ),
   },
 });
@@ -84,20 +84,20 @@ const trustedProxies = record("TrustedProxies", {
 const swarmFields = record("SwarmSpec", {
   fields: {
     name: field("Name", text),
-    labels: shown("Labels", textMap),
-    historyLimit: shown("Orchestration", orchestration),
-    raft: shown("Raft", raftConfig),
-    dispatcher: shown("Dispatcher", dispatcherConfig),
-    certificates: shown("CAConfig", caConfig),
-    taskDefaults: shown("TaskDefaults", taskDefaults),
+    labels: alwaysWritten("Labels", textMap),
+    historyLimit: alwaysWritten("Orchestration", orchestration),
+    raft: alwaysWritten("Raft", raftConfig),
+    dispatcher: alwaysWritten("Dispatcher", dispatcherConfig),
+    certificates: alwaysWritten("CAConfig", caConfig),
+    taskDefaults: alwaysWritten("TaskDefaults", taskDefaults),
     // Not in Docker's API either.
     encryptNetworks: field("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
     expectBackupMs: field("ExpectBackup", nullable(duration)),
     proxies: field("TrustedProxies", nullable(trustedProxies)),
-    autolock: shown(
+    autolock: alwaysWritten(
       "EncryptionConfig",
-      wrapped("EncryptionConfig", shown("AutoLockManagers", flag)),
+      wrapped("EncryptionConfig", alwaysWritten("AutoLockManagers", flag)),
     ),
   },
 });

@@ -2,32 +2,32 @@ import type { TaskSpecJson } from "@waggle/client";
 import { DEFAULT_RESTART_POLICY, type NetworkReference, type TaskSpec } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
 import { type Codec, convert, isAbsent } from "../json/codec.ts";
-import { field, record, shown } from "../json/record.ts";
+import { field, record, alwaysWritten } from "../json/record.ts";
 import {
   count,
   duration,
   invalid,
   list,
-  optional,
-  orElse,
-  orHidden,
+  zeroAsAbsent,
+  withDefault,
+  withHiddenDefault,
   text,
   textMap,
   texts,
-  word,
+  enumeration,
   wrapped,
 } from "../json/values.ts";
 import { containerSpec, type PlainContainerSpec } from "./container-spec.ts";
 import { driver } from "./mount.ts";
 import { resources } from "./resources.ts";
 
-export const networkAttachments: Codec<readonly NetworkReference[] | undefined> = optional(
+export const networkAttachments: Codec<readonly NetworkReference[] | undefined> = zeroAsAbsent(
   list(
     record<NetworkReference>("NetworkAttachmentConfig", {
       fields: {
         networkId: field("Target", text),
         aliases: field("Aliases", texts),
-        driverOptions: field("DriverOpts", optional(textMap)),
+        driverOptions: field("DriverOpts", zeroAsAbsent(textMap)),
       },
     }),
   ),
@@ -42,19 +42,22 @@ const platform = record("Platform", {
 const placement = record<TaskSpec["placement"]>("Placement", {
   fields: {
     constraints: field("Constraints", texts),
-    spread: field("Preferences", list(wrapped("PlacementPreference", shown("Spread", spreadOver)))),
+    spread: field(
+      "Preferences",
+      list(wrapped("PlacementPreference", alwaysWritten("Spread", spreadOver))),
+    ),
     maxReplicasPerNode: field("MaxReplicas", count),
     platforms: field("Platforms", list(platform)),
   },
 });
 
-const condition = word(invalid("RestartCondition"), ["none", "on-failure", "any"], "any");
+const condition = enumeration(invalid("RestartCondition"), ["none", "on-failure", "any"], "any");
 
 const restartFields = record<TaskSpec["restart"], object>("RestartPolicy", {
   fields: {
     condition: field("Condition", condition),
-    delayMs: shown("Delay", orElse(duration, DEFAULT_RESTART_POLICY.delayMs)),
-    maxAttempts: shown("MaxAttempts", count),
+    delayMs: alwaysWritten("Delay", withDefault(duration, DEFAULT_RESTART_POLICY.delayMs)),
+    maxAttempts: alwaysWritten("MaxAttempts", count),
     windowMs: field("Window", duration),
   },
 });
@@ -79,13 +82,13 @@ const requiredContainerSpec: Codec<PlainContainerSpec> = {
 /** A task spec with Docker's structure. */
 const taskTemplate = record("TaskSpec", {
   fields: {
-    container: shown("ContainerSpec", requiredContainerSpec),
-    resources: shown("Resources", resources),
-    restart: field("RestartPolicy", orHidden(restartPolicy, DEFAULT_RESTART_POLICY)),
-    placement: shown("Placement", placement),
+    container: alwaysWritten("ContainerSpec", requiredContainerSpec),
+    resources: alwaysWritten("Resources", resources),
+    restart: field("RestartPolicy", withHiddenDefault(restartPolicy, DEFAULT_RESTART_POLICY)),
+    placement: alwaysWritten("Placement", placement),
     networks: field("Networks", networkAttachments),
-    logDriver: field("LogDriver", optional(driver)),
-    forceUpdate: shown("ForceUpdate", count),
+    logDriver: field("LogDriver", zeroAsAbsent(driver)),
+    forceUpdate: alwaysWritten("ForceUpdate", count),
   },
   settled: { Runtime: { values: ["", "container"], shows: "container" } },
   refused: {

@@ -3,7 +3,7 @@ import type { Network, NetworkAddress, Task, TaskSpec, TaskStatus } from "@waggl
 import { replicaNumber } from "@waggle/swarm-state";
 import { shownDesiredState, taskReasonOf } from "@waggle/swarm-state/internal";
 import { toTime } from "../json/times.ts";
-import { visibleText } from "../json/visible-text.ts";
+import { escapeControls } from "../json/escape-controls.ts";
 import { portConfig } from "./endpoint-spec.ts";
 import { writeMeta } from "./meta.ts";
 import { type NetworksById, writeAddresses, writeNetworkObject } from "./network.ts";
@@ -66,8 +66,8 @@ function writeTaskStatus(status: TaskStatus): TaskJson["Status"] {
   return {
     Timestamp: toTime(status.timestampMs),
     State: status.state,
-    Message: visibleText(status.message) || undefined,
-    Err: visibleText(status.error) || undefined,
+    Message: escapeControls(status.message) || undefined,
+    Err: escapeControls(status.error) || undefined,
     Reason: taskReasonOf(status),
     ContainerStatus: container && {
       ContainerID: container.containerId,

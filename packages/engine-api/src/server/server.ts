@@ -8,12 +8,12 @@ import {
 import type { Duplex } from "node:stream";
 import type { Caller } from "@waggle/swarm-state";
 import { RequestLog } from "../control/audit.ts";
-import { refuseOwnRequest } from "../engine/headers.ts";
+import { rejectProxyLoop } from "../engine/headers.ts";
 import { EngineApiError, toApiError } from "../errors.ts";
 import { API_VERSION, refuseOldVersion, splitVersion } from "../http/api-version.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { sendError, sendReply } from "../http/send-reply.ts";
-import { createTurns } from "../http/turns.ts";
+import { createTimeSlicer } from "../http/time-slicer.ts";
 import { createUpgradeResponse } from "../http/upgrade-response.ts";
 import {
   CONNECTIONS_CHECK_INTERVAL_MS,
@@ -24,7 +24,7 @@ import {
 } from "../limits.ts";
 import type { EnginePorts, SystemInfo } from "../ports.ts";
 import { limitConnections } from "./connections.ts";
-import { answerHalfClosed } from "./half-close.ts";
+import { serveHalfClosed } from "./half-close.ts";
 import type { HandlerFinder } from "./router.ts";
 import { runHandler } from "./run-handler.ts";
 
@@ -47,17 +47,17 @@ export function createListeners(
   findHandler: HandlerFinder,
 ): (callerOf: CallerOf) => HttpListeners {
   const setCommonHeaders = createHeaderSetter(ports);
-  const turns = createTurns(REQUESTS_TURN_MS);
+  const slicer = createTimeSlicer(REQUESTS_TURN_MS);
   const log = new RequestLog(ports);
-  const serve = async (serving: Serving, callerOf: CallerOf): Promise<void> => {
+  const serve = async (serving: IncomingExchange, callerOf: CallerOf): Promise<void> => {
     try {
       // Many requests can arrive together.
-      await turns.pause();
+      await slicer.pause();
       setCommonHeaders(serving.response);
-      const reply = await answer(serving, callerOf, findHandler, log);
+      const reply = await dispatchRequest(serving, callerOf, findHandler, log);
       // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent immediately, so
       // that its time counts for the next one.
-      const pause = turns.pause();
+      const pause = slicer.pause();
       if (pause !== undefined) await pause;
       await sendReply(serving, reply);
     } catch (error) {
@@ -102,20 +102,20 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
   );
   server.on("upgrade", upgrade);
   limitConnections(server);
-  answerHalfClosed(server, HALF_CLOSED_IDLE_MS);
+  serveHalfClosed(server, HALF_CLOSED_IDLE_MS);
   return server;
 }
 
-type Serving = Pick<Exchange, "ports" | "request" | "response" | "upgrade">;
+type IncomingExchange = Pick<Exchange, "ports" | "request" | "response" | "upgrade">;
 
-async function answer(
-  serving: Serving,
+async function dispatchRequest(
+  serving: IncomingExchange,
   callerOf: CallerOf,
   findHandler: HandlerFinder,
   log: RequestLog,
 ): Promise<Reply> {
   const { ports, request } = serving;
-  refuseOwnRequest(request);
+  rejectProxyLoop(request);
   const caller = await callerOf(request);
   const target = request.url ?? "/";
   if (target.length > URL_LENGTH_MAX) throw new EngineApiError(414, "the URL is too long");

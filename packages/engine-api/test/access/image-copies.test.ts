@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { clusterOf, STATE_VERSION } from "@waggle/swarm-state";
-import { artifactIdOf, IMAGE_MARKS } from "@waggle/swarm-state/internal";
+import { artifactIdOf, IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { pack } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
 import type { ArtifactsPort } from "../../src/ports.ts";
@@ -76,7 +76,7 @@ test.each([
   });
   expect([...blobs.keys()]).toEqual([digestOf(CONFIG), digestOf(layer), Digest]);
   expect(state.view().get("artifact", artifactIdOf(Digest))).toBeDefined();
-  expect(users.docker.heard.at(-1)).toContain(`/tag?repo=${IMAGE_MARKS.copied}&`);
+  expect(users.docker.heard.at(-1)).toContain(`/tag?repo=${IMAGE_MARKER_REPOSITORIES.copied}&`);
 });
 
 test("nothing is copied if the registry refuses the user, or if the export is cut off", async () => {

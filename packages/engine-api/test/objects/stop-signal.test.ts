@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from "vitest";
 import { defaultServiceSpec, defaultTaskSpec } from "@waggle/swarm-state";
-import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
+import { EXPLICIT_SIGTERM } from "@waggle/swarm-state/internal";
 import { openEngine } from "../support/engine.ts";
 
 test.each([
-  { stored: "", after: CHOSEN_SIGTERM, specVersion: 2 },
-  { stored: CHOSEN_SIGTERM, after: CHOSEN_SIGTERM, specVersion: 1 },
+  { stored: "", after: EXPLICIT_SIGTERM, specVersion: 2 },
+  { stored: EXPLICIT_SIGTERM, after: EXPLICIT_SIGTERM, specVersion: 1 },
   { stored: "SIGTERM", after: "SIGTERM", specVersion: 1 },
 ])("a client's SIGTERM makes $after of $stored", async ({ stored, after, specVersion }) => {
   const engine = await openEngine();
@@ -24,7 +24,7 @@ test.each([
   });
   await engine.call("POST", "/services/create", { body: { ...body, Name: "new" } });
   const created = engine.swarm.store.view().byName("service", "new");
-  expect(created!.spec.task.container.stopSignal).toBe(CHOSEN_SIGTERM);
+  expect(created!.spec.task.container.stopSignal).toBe(EXPLICIT_SIGTERM);
   expect((await engine.call("GET", "/services/web")).json).toMatchObject({
     Spec: { TaskTemplate },
   });

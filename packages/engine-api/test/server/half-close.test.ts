@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { answerHalfClosed } from "../../src/server/half-close.ts";
+import { serveHalfClosed } from "../../src/server/half-close.ts";
 import { type Engine, openEngine } from "../support/engine.ts";
 import { openFakeEngine } from "../support/fake-engine.ts";
 
@@ -32,7 +32,7 @@ test.each([
 ] as const)("a stream ends if its client %s", async (_, close, idleMs) => {
   const server = createServer();
   onTestFinished(() => void server.close());
-  answerHalfClosed(server, idleMs);
+  serveHalfClosed(server, idleMs);
   const path = `${engine.socketPath}.own`;
   await once(server.listen(path), "listening");
   const client = connect(path).resume();

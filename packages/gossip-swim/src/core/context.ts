@@ -8,7 +8,7 @@ import { encodeMessage } from "../codec/message/encode-message.ts";
 import { assert } from "../internal/assert.ts";
 import { ipBytes } from "../ip.ts";
 import { smallClusterMembersMax } from "../limits.ts";
-import { BatchedNews } from "./dissemination/batched-news.ts";
+import { BatchedUpdates } from "./dissemination/batched-updates.ts";
 import { BroadcastQueue } from "./dissemination/queue.ts";
 import { UserMessages } from "./dissemination/user-messages.ts";
 import { announcedMeta } from "./members/announcement.ts";
@@ -16,8 +16,8 @@ import { Directory, type Slot } from "./members/directory.ts";
 import { LargeMeta } from "./members/large-meta.ts";
 import { MemberOrder } from "./members/order.ts";
 import { Roster } from "./members/roster.ts";
-import { Pace, SLOW } from "./pace.ts";
-import { Health } from "./probe/health.ts";
+import { CpuPressure, SLOW } from "./cpu-pressure.ts";
+import { LocalHealth } from "./probe/health.ts";
 
 /** State that all parts of a core share. */
 export class Context {
@@ -28,12 +28,12 @@ export class Context {
   readonly order: MemberOrder;
   /** Messages about members that wait for gossip, by member name. */
   readonly rumours: BroadcastQueue;
-  readonly batched: BatchedNews = new BatchedNews();
+  readonly batched: BatchedUpdates = new BatchedUpdates();
   readonly userMessages: UserMessages = new UserMessages((key) => {
     this.notify({ type: "message-spread", key });
   });
-  readonly health: Health;
-  readonly pace: Pace;
+  readonly health: LocalHealth;
+  readonly pace: CpuPressure;
   readonly largeMeta: LargeMeta = new LargeMeta();
   /** The current time, set with every input. */
   nowMs = 0;
@@ -48,11 +48,11 @@ export class Context {
     this.hooks = options.hooks;
     this.random = options.random;
     this.roster = new Roster(options.directory ?? new Directory(), announcementOf(options));
-    this.largeMeta.keep(this.roster.self, options.meta);
+    this.largeMeta.storeLocal(this.roster.self, options.meta);
     this.order = new MemberOrder(options.random);
     this.rumours = new BroadcastQueue(options.name);
-    this.health = new Health(options.config.healthFactorMax);
-    this.pace = new Pace(options.config);
+    this.health = new LocalHealth(options.config.healthFactorMax);
+    this.pace = new CpuPressure(options.config);
   }
 
   get localName(): string {
@@ -79,17 +79,17 @@ export class Context {
   }
 
   /** Whether suspicions and slowdowns are sent only to the members involved instead of being broadcast; see `localSuspicions`. */
-  get keepsDoubtsLocal(): boolean {
+  get keepsSuspicionsLocal(): boolean {
     return this.config.localSuspicions === true && this.isLarge;
   }
 
   /** Multiplier of the intervals of periodic work, based on the cluster size; see `rareProbesFrom`. */
-  get stretch(): number {
+  get intervalScale(): number {
     return this.#factorFrom(this.config.rareProbesFrom);
   }
 
   /** Multiplier of the ack timeout for members that are not suspect; see `patientProbesFrom`. */
-  get patience(): number {
+  get ackTimeoutScale(): number {
     return this.#factorFrom(this.config.patientProbesFrom);
   }
 
@@ -98,7 +98,7 @@ export class Context {
     return share < 1 ? 1 : 2 + Math.floor(Math.log2(share));
   }
 
-  /** See {@link Pace.slowdown}. */
+  /** See {@link CpuPressure.slowdown}. */
   get slowdown(): number {
     return this.pace.slowdown(this.nowMs);
   }
@@ -111,7 +111,7 @@ export class Context {
   }
 
   /** Randomly decides whether to send a packet or open a stream to a member. A slow member is contacted as often as it would be if all members were equally slow. */
-  mayBother(slot: Slot): boolean {
+  shouldContact(slot: Slot): boolean {
     const { slowdown } = this;
     const theirs = this.slowdownWith(slot);
     return theirs <= slowdown || this.jitter(theirs) < slowdown;
@@ -143,9 +143,9 @@ export class Context {
   }
 
   /** Queues a message about a member for all others. It replaces an older one about the same member. */
-  broadcast(name: string, rumour: RumourMessage, isPatient = false): void {
-    this.dropNews(name);
-    this.#queueFor(name, rumour).put(name, encodeMessage(rumour), isPatient);
+  broadcast(name: string, rumour: RumourMessage, isLowPriority = false): void {
+    this.cancelBroadcast(name);
+    this.#queueFor(name, rumour).put(name, encodeMessage(rumour), isLowPriority);
   }
 
   #queueFor(name: string, { type }: RumourMessage): BroadcastQueue {
@@ -155,7 +155,7 @@ export class Context {
   }
 
   /** Stops spreading the message about a member. Returns it, unless a batch has spread it already. */
-  dropNews(name: string): Uint8Array | undefined {
+  cancelBroadcast(name: string): Uint8Array | undefined {
     return this.batched.remove(name) ?? this.rumours.remove(name);
   }
 

@@ -2,7 +2,7 @@ import type { Context } from "./context.ts";
 import type { RoundKind } from "./effects.ts";
 
 /** A recurring timer. Rescheduling it invalidates the previous timer. */
-export class Round {
+export class RoundTimer {
   readonly #ctx: Context;
   readonly #kind: RoundKind;
   #turn = 0;

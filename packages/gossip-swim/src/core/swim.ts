@@ -5,13 +5,13 @@ import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCore, SwimCounts } from "../swim.ts";
 import type { Effect, StreamId, Timer } from "./effects.ts";
 import type { Slot } from "./members/directory.ts";
-import type { SuspicionStory } from "./members/stories.ts";
+import type { SuspicionStory } from "./members/suspicion-history.ts";
 import { noBytes } from "../codec/bytes.ts";
 import { decodePacket } from "../codec/packet/decode-packet.ts";
 import { isCodecError, SwimError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { streamHeaderBytes, userMessageBytesMax } from "../limits.ts";
-import { mistake, ownBytes, requireBytes } from "../mistakes.ts";
+import { invalidValueError, copyBytesArgument, requireBytes } from "../argument-checks.ts";
 import {
   type ResolvedSwimOptions,
   resolveSwimOptions,
@@ -21,12 +21,12 @@ import {
 } from "../options.ts";
 import { checkAddress } from "../parse-address.ts";
 import { Context } from "./context.ts";
-import { noteBatched, takeBack } from "./dissemination/batches.ts";
-import { Distribution } from "./dissemination/distribution.ts";
+import { noteBatched, gossipOverdueUpdates } from "./dissemination/batches.ts";
+import { BatchDistributor } from "./dissemination/distribution.ts";
 import { Gossip } from "./dissemination/gossip.ts";
 import { NO_GOSSIP, sendPacket } from "./dissemination/packets.ts";
 import { Membership } from "./members/membership.ts";
-import { Self } from "./members/self.ts";
+import { LocalMember } from "./members/local-member.ts";
 import { Prober } from "./probe/prober.ts";
 import { Suspicions } from "./suspicion/suspicions.ts";
 import { Streams } from "./sync/streams.ts";
@@ -46,22 +46,22 @@ export function createSwim(options: SwimOptions): SwimCore {
 class Swim implements SwimCore {
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
-  readonly #self: Self;
+  readonly #self: LocalMember;
   readonly #membership: Membership;
   readonly #prober: Prober;
   readonly #streams: Streams;
   readonly #sync: Sync;
   readonly #gossip: Gossip;
-  readonly #distribution: Distribution;
+  readonly #distribution: BatchDistributor;
   #isStarted = false;
 
   constructor(options: ResolvedSwimOptions) {
     const ctx = new Context(options);
     this.#ctx = ctx;
     this.#gossip = new Gossip(ctx);
-    this.#distribution = new Distribution(ctx);
+    this.#distribution = new BatchDistributor(ctx);
     this.#suspicions = new Suspicions(ctx);
-    this.#self = new Self(ctx);
+    this.#self = new LocalMember(ctx);
     this.#membership = new Membership(ctx, this.#suspicions, this.#self, {
       onAccused: (slot, isAsked) => {
         if (isAsked && !ctx.hasLeft) this.#prober.probe(slot);
@@ -82,7 +82,7 @@ class Swim implements SwimCore {
       if (change === "added") ctx.order.add(slot);
       if (change === "forgotten") {
         ctx.order.remove(slot);
-        ctx.dropNews(ctx.roster.nameOf(slot));
+        ctx.cancelBroadcast(ctx.roster.nameOf(slot));
         ctx.largeMeta.forget(slot);
         this.#prober.forget(slot);
       }
@@ -255,7 +255,7 @@ class Swim implements SwimCore {
     request: { readonly kind: number; readonly body: Uint8Array },
     nowMs: number,
   ): StreamId | undefined {
-    const body = ownBytes(
+    const body = copyBytesArgument(
       request.body,
       "a request",
       this.config.streamBytesMax - streamHeaderBytes,
@@ -293,7 +293,7 @@ class Swim implements SwimCore {
       malformed: this.#ctx.malformed,
       stalls: this.#ctx.pace.stalls,
       slowdown: this.#ctx.slowdown,
-      stretch: this.#ctx.stretch,
+      stretch: this.#ctx.intervalScale,
       members: this.#ctx.roster.counts(),
       queued: rumours.size + userMessages.size,
       suspects: this.#suspicions.size,
@@ -352,7 +352,7 @@ class Swim implements SwimCore {
         this.#distribution.onTimer(timer.turn);
         return;
       case "batch-missing":
-        takeBack(this.#ctx, timer.dueMs);
+        gossipOverdueUpdates(this.#ctx, timer.dueMs);
         return;
       case "probe-round":
         if (this.#ctx.pace.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);
@@ -396,7 +396,7 @@ class Swim implements SwimCore {
 
   /** Called first for every input. */
   #enter(nowMs: number): void {
-    if (!Number.isFinite(nowMs)) throw mistake("nowMs must be a number", nowMs);
+    if (!Number.isFinite(nowMs)) throw invalidValueError("nowMs must be a number", nowMs);
     if (nowMs > this.#ctx.nowMs) this.#ctx.nowMs = nowMs;
   }
 
@@ -410,7 +410,7 @@ class Swim implements SwimCore {
       this.#prober.stop();
       this.#prober.start();
     }
-    if (this.#ctx.slowdown > 1 && !this.#ctx.keepsDoubtsLocal) this.#self.setSlow(true);
+    if (this.#ctx.slowdown > 1 && !this.#ctx.keepsSuspicionsLocal) this.#self.setSlow(true);
     this.#suspicions.prolong(lateMs);
     this.#ctx.notify({ type: "stalled", lateMs });
   }

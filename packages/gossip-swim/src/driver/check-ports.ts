@@ -1,6 +1,6 @@
 import type { ClockPort, StreamConnection } from "./ports.ts";
 import { SwimError } from "../errors.ts";
-import { mistake, requireMethods, requireType } from "../mistakes.ts";
+import { invalidValueError, requireMethods, requireType } from "../argument-checks.ts";
 
 /** Wraps an application's clock. Its methods throw SwimError `invalid-argument` instead of returning something wrong. */
 export function checkedClock(clock: ClockPort): ClockPort {
@@ -9,7 +9,7 @@ export function checkedClock(clock: ClockPort): ClockPort {
     now: () => {
       const nowMs = clock.now();
       if (Number.isFinite(nowMs)) return nowMs;
-      throw mistake("the result of clock.now must be a number", nowMs);
+      throw invalidValueError("the result of clock.now must be a number", nowMs);
     },
     setTimer: (delayMs, run) => {
       let fire = firedAtOnce;
@@ -30,11 +30,11 @@ function firedAtOnce(): void {
 export function checkStream(stream: StreamConnection): StreamConnection {
   requireMethods(stream, "stream", ["send", "close", "destroy"]);
   if (Symbol.asyncIterator in Object(stream.frames)) return stream;
-  throw mistake("stream.frames must be an async iterable", stream.frames);
+  throw invalidValueError("stream.frames must be an async iterable", stream.frames);
 }
 
 /** Distinguishes a faulty port implementation from a network failure, which the protocol expects. */
-export function isMistake(error: unknown): boolean {
+export function isPortMisuse(error: unknown): boolean {
   if (error instanceof SwimError) return error.code === "invalid-argument";
   return [TypeError, RangeError, ReferenceError].some((type) => error instanceof type);
 }

@@ -1,8 +1,8 @@
 import type { Address, Seed } from "../address.ts";
 import type { Effect, Timer } from "../core/effects.ts";
-import type { SuspicionStory } from "../core/members/stories.ts";
+import type { SuspicionStory } from "../core/members/suspicion-history.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
-import type { Guard } from "../guard.ts";
+import type { CallbackGuard } from "../callback-guard.ts";
 import type { SwimHooks } from "../hooks.ts";
 import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCore } from "../swim.ts";
@@ -14,16 +14,16 @@ import { SwimError } from "../errors.ts";
 import { bindHooks } from "../guard-hooks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { streamHeaderBytes } from "../limits.ts";
-import { isThenable, requireMethods, requireType } from "../mistakes.ts";
+import { isThenable, requireMethods, requireType } from "../argument-checks.ts";
 import { parseSeeds, requireHost } from "../parse-address.ts";
-import { checkedClock, checkStream, isMistake } from "./check-ports.ts";
+import { checkedClock, checkStream, isPortMisuse } from "./check-ports.ts";
 import { createGuard } from "./create-guard.ts";
 import { Listeners } from "./listeners.ts";
 import { createMeter, type Meter } from "./metrics.ts";
 import { noPeers, reasonOf } from "./no-peers.ts";
 import { orAborted } from "./or-aborted.ts";
 import { lookUpSeed } from "./seeds.ts";
-import { type Outcome, Streams } from "./streams.ts";
+import { type StreamOutcome, Streams } from "./streams.ts";
 import { createSystemClock } from "./system-clock.ts";
 
 /**
@@ -38,7 +38,7 @@ class Driver implements SwimDriver {
   readonly #core: SwimCore;
   readonly #options: SwimDriverOptions;
   readonly #clock: ClockPort;
-  readonly #guard: Guard;
+  readonly #guard: CallbackGuard;
   readonly #listeners: Listeners<MemberEvent>;
   readonly #messageListeners: Listeners<Uint8Array>;
   readonly #streams: Streams;
@@ -295,7 +295,9 @@ class Driver implements SwimDriver {
    * Exchanges states with all addresses of a seed. Seeds are resolved separately, because the resolver may be slow for
    * one of them.
    */
-  async #joinThrough(address: Address): Promise<{ seed: Seed; outcomes: readonly Outcome[] }> {
+  async #joinThrough(
+    address: Address,
+  ): Promise<{ seed: Seed; outcomes: readonly StreamOutcome[] }> {
     const lookUp = orAborted<Seed>(lookUpSeed(address), this.#stopped.signal);
     const seed = await lookUp.catch(() => address);
     if (this.#state !== "running") return { seed, outcomes: [] };
@@ -326,7 +328,7 @@ class Driver implements SwimDriver {
   /** Counts a failed send. It is treated as packet loss, which the protocol tolerates. */
   #sendFailed(error: unknown): void {
     this.#sendErrors += 1;
-    if (isMistake(error)) this.#guard.report(error, "datagrams.send");
+    if (isPortMisuse(error)) this.#guard.report(error, "datagrams.send");
   }
 
   #scheduleTimer(timer: Timer, delayMs: number): void {

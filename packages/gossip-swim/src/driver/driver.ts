@@ -1,5 +1,5 @@
 import type { Address } from "../address.ts";
-import type { SuspicionStory } from "../core/members/stories.ts";
+import type { SuspicionStory } from "../core/members/suspicion-history.ts";
 import type { MemberEvent } from "../events.ts";
 import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCounts } from "../swim.ts";

@@ -4,11 +4,11 @@ import type { ClockPort, StreamConnection } from "./ports.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { StreamReader } from "../codec/stream/stream-reader.ts";
 import { type CodecError, isCodecError, SwimError } from "../errors.ts";
-import { requireBytes } from "../mistakes.ts";
-import { isMistake } from "./check-ports.ts";
+import { requireBytes } from "../argument-checks.ts";
+import { isPortMisuse } from "./check-ports.ts";
 
 /** A request that received no response. `reason` is a user-facing message. */
-export interface NoAnswer {
+export interface NoResponse {
   readonly type: "no-answer";
   readonly reason: string;
 }
@@ -53,7 +53,7 @@ export async function requestOnce(
   dial: (signal: AbortSignal) => Promise<StreamConnection>,
   request: StreamMessage,
   options: ExchangeOptions,
-): Promise<StreamMessage | NoAnswer> {
+): Promise<StreamMessage | NoResponse> {
   let answer: StreamMessage | undefined;
   const failure = await withDeadline(options, async (signal) => {
     const connection = await dial(signal);
@@ -126,7 +126,7 @@ async function withDeadline(
       cutOff,
       work(abort.signal).catch((error: unknown) => error),
     ]);
-    if (isMistake(failure)) options.onMistake(failure);
+    if (isPortMisuse(failure)) options.onMistake(failure);
     return failure;
   } finally {
     cancelTimer();

@@ -1,12 +1,12 @@
-import type { Guard } from "../guard.ts";
-import { requireType } from "../mistakes.ts";
+import type { CallbackGuard } from "../callback-guard.ts";
+import { requireType } from "../argument-checks.ts";
 
 /** Calls a set of functions with each event, in order. If one throws, the others still run. */
 export class Listeners<Event> {
   readonly #all = new Set<(event: Event) => void>();
-  readonly #guard: Guard;
+  readonly #guard: CallbackGuard;
 
-  constructor(guard: Guard) {
+  constructor(guard: CallbackGuard) {
     this.#guard = guard;
   }
 

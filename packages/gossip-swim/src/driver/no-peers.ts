@@ -1,13 +1,13 @@
 import { addressText, type Seed } from "../address.ts";
 import type { StreamMessage } from "../codec/wire-messages.ts";
-import type { NoAnswer } from "./exchange.ts";
+import type { NoResponse } from "./exchange.ts";
 import { SwimError } from "../errors.ts";
 
 const QUOTED_MAX = 200;
 const REASONS_MAX = 3;
 
 /** Describes why a response was not useful. A peer's text is quoted and shortened. */
-export function reasonOf(answer: StreamMessage | NoAnswer): string {
+export function reasonOf(answer: StreamMessage | NoResponse): string {
   if (answer.type === "no-answer") return answer.reason;
   if (answer.type === "error") {
     return `the peer reports ${JSON.stringify(answer.message.slice(0, QUOTED_MAX))}`;

@@ -5,11 +5,11 @@ import type { SwimCore } from "../swim.ts";
 import type { ClockPort, StreamConnection, StreamPort } from "./ports.ts";
 import { acceptedStreamsMax } from "../limits.ts";
 import { checkStream } from "./check-ports.ts";
-import { type NoAnswer, requestOnce, serveOnce } from "./exchange.ts";
+import { type NoResponse, requestOnce, serveOnce } from "./exchange.ts";
 
 /** The result of a stream, and whether it was useful to the core. */
-export interface Outcome {
-  readonly answer: StreamMessage | NoAnswer;
+export interface StreamOutcome {
+  readonly answer: StreamMessage | NoResponse;
   readonly isUseful: boolean;
 }
 
@@ -24,7 +24,7 @@ interface StreamsOptions {
   readonly onMistake: (error: unknown) => void;
 }
 
-const STOPPED: Outcome = {
+const STOPPED: StreamOutcome = {
   answer: { type: "no-answer", reason: "the driver was stopped" },
   isUseful: false,
 };
@@ -35,7 +35,7 @@ const STOPPED: Outcome = {
  */
 export class Streams {
   readonly #options: StreamsOptions;
-  readonly #waiting = new Map<StreamId, (outcome: Outcome) => void>();
+  readonly #waiting = new Map<StreamId, (outcome: StreamOutcome) => void>();
   #accepted = 0;
   #malformed = 0;
 
@@ -82,7 +82,7 @@ export class Streams {
   }
 
   /** Returns the result of a stream. Call it synchronously after the core returns the stream ID. */
-  async outcome(streamId: StreamId): Promise<Outcome> {
+  async outcome(streamId: StreamId): Promise<StreamOutcome> {
     if (this.#options.stopped.aborted) return STOPPED;
     return await new Promise((resolve) => this.#waiting.set(streamId, resolve));
   }

@@ -1,6 +1,6 @@
 import type { MemberEvent } from "../events.ts";
 import type { Member } from "../member.ts";
-import { isNewer, placeOf, type TableEntry } from "../table/entry.ts";
+import { isNewer, entryKeyOf, type TableEntry } from "../table/entry.ts";
 import type { SwimDriverStatus } from "./driver.ts";
 import type { ClockPort } from "./ports.ts";
 import { isCodecError, isSwimError, SwimError } from "../errors.ts";
@@ -12,11 +12,11 @@ import {
 } from "../limits.ts";
 import { noBytes } from "../codec/bytes.ts";
 import { encodeText } from "../codec/text.ts";
-import { isInParts } from "../internal/parts-digest.ts";
+import { isInBuckets } from "../internal/bucket-digest.ts";
 import { decodeEntries, encodeEntries, ENTRY_BYTES_MAX } from "../table/codec.ts";
-import { hashOfPlace, TABLE_PARTS, TableStore } from "../table/store.ts";
+import { hashEntryKey, TABLE_BUCKETS, TableStore } from "../table/store.ts";
 import { type TableChange, type TableValue, TableWatcher } from "../table/watcher.ts";
-import { checkRandom, requireBytes, requireMethods, requireType } from "../mistakes.ts";
+import { checkRandom, requireBytes, requireMethods, requireType } from "../argument-checks.ts";
 import { checkedClock } from "./check-ports.ts";
 import { createSystemClock } from "./system-clock.ts";
 
@@ -157,13 +157,13 @@ class MemberTables implements Tables {
     }
     this.#assertRunning();
     const copy = new Uint8Array(value);
-    this.#own.set(placeOf({ topic, key }), copy);
+    this.#own.set(entryKeyOf({ topic, key }), copy);
     this.#write(topic, key, copy);
   }
 
   delete(topic: string, key: string): boolean {
     this.#assertRunning();
-    this.#own.delete(placeOf({ topic, key }));
+    this.#own.delete(entryKeyOf({ topic, key }));
     const held = this.#store.get(topic, key);
     if (held?.value === undefined || held.owner !== this.#member.name) return false;
     this.#write(topic, key, undefined);
@@ -233,7 +233,7 @@ class MemberTables implements Tables {
     payload[0] = MARK;
     if (payload.length > userMessageBytesMax) return;
     const isPassedOn = entry.owner !== this.#member.name;
-    this.#member.broadcast(payload, { key: `table ${placeOf(entry)}`, isPassedOn });
+    this.#member.broadcast(payload, { key: `table ${entryKeyOf(entry)}`, isPassedOn });
   }
 
   #mergeBytes(bytes: Uint8Array): void {
@@ -258,7 +258,7 @@ class MemberTables implements Tables {
   /** Overwrites a stale entry that peers still hold from this member's previous run. */
   #correct(entry: TableEntry): void {
     const { topic, key, value } = entry;
-    const place = placeOf(entry);
+    const place = entryKeyOf(entry);
     const mustWait = this.#corrected.has(place);
     this.#corrected.set(place, mustWait ? entry : undefined);
     if (mustWait) return;
@@ -341,15 +341,15 @@ class MemberTables implements Tables {
     const peer = others[Math.floor(this.#random() * others.length)];
     if (peer === undefined) return;
     const answer = await this.#request(peer.name, Kind.digest, this.#store.digest.encode());
-    if (answer === undefined || answer.length < TABLE_PARTS / 8) return;
-    const parts = answer.subarray(0, TABLE_PARTS / 8);
-    const theirs = tryDecode(answer.subarray(TABLE_PARTS / 8), this.#clock.now());
-    const known = new Map(theirs.map((entry) => [placeOf(entry), entry]));
+    if (answer === undefined || answer.length < TABLE_BUCKETS / 8) return;
+    const parts = answer.subarray(0, TABLE_BUCKETS / 8);
+    const theirs = tryDecode(answer.subarray(TABLE_BUCKETS / 8), this.#clock.now());
+    const known = new Map(theirs.map((entry) => [entryKeyOf(entry), entry]));
     this.#merge(theirs);
     const news = this.#entriesOf((entry) => {
-      const held = known.get(placeOf(entry));
-      const isNews = held === undefined || isNewer(entry, held);
-      return isNews && isInParts(parts, hashOfPlace(entry));
+      const held = known.get(entryKeyOf(entry));
+      const isMissingOnPeer = held === undefined || isNewer(entry, held);
+      return isMissingOnPeer && isInBuckets(parts, hashEntryKey(entry));
     });
     if (news.length === 0) return;
     await this.#request(peer.name, Kind.push, encodeEntries(news, this.#clock.now()));
@@ -369,7 +369,7 @@ class MemberTables implements Tables {
   #answerDigest(body: Uint8Array): Uint8Array | undefined {
     const parts = this.#store.digest.compare(body);
     if (parts === undefined) return undefined;
-    const entries = this.#entriesOf((entry) => isInParts(parts, hashOfPlace(entry)));
+    const entries = this.#entriesOf((entry) => isInBuckets(parts, hashEntryKey(entry)));
     const answer = encodeEntries(entries, this.#clock.now(), parts.length);
     answer.set(parts);
     return answer;
@@ -378,7 +378,7 @@ class MemberTables implements Tables {
   /** Returns matching entries, as many as one exchange can carry. The rest follows in the next exchange. */
   #entriesOf(isWanted: (entry: TableEntry) => boolean): readonly TableEntry[] {
     const found: TableEntry[] = [];
-    let leftBytes = Math.min(tableSyncBytesMax, this.#member.requestBytesMax - TABLE_PARTS / 8);
+    let leftBytes = Math.min(tableSyncBytesMax, this.#member.requestBytesMax - TABLE_BUCKETS / 8);
     const wanted = [...this.#store.entries()].filter(isWanted);
     // Starts at a random entry, so that each exchange sends a different part.
     const start = Math.floor(this.#random() * wanted.length);

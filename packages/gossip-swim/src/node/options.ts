@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import type { Address } from "../address.ts";
 import type { SwimConnection } from "./connection.ts";
-import type { Guard } from "../guard.ts";
+import type { CallbackGuard } from "../callback-guard.ts";
 import { createGuard } from "../driver/create-guard.ts";
 import { SocketError } from "./errors.ts";
 import {
@@ -35,7 +35,7 @@ export type SwimSocketsSettings = {
   readonly [Name in Exclude<keyof SwimSocketsOptions, "onHandlerError">]: NonNullable<
     SwimSocketsOptions[Name]
   >;
-} & { readonly guard: Guard };
+} & { readonly guard: CallbackGuard };
 
 /** @throws SocketError `invalid-argument` */
 export function resolveSocketsOptions(options: SwimSocketsOptions): SwimSocketsSettings {

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { Address } from "../address.ts";
 import type { MutableCounts } from "./counts.ts";
 import { toSocketError } from "./errors.ts";
-import { lookupV4, lookupV6, unmapHost } from "./family.ts";
+import { lookupV4, lookupV6, unmapHost } from "./address-family.ts";
 import { packetQueueBytesMax, receiveBufferBytes } from "./limits.ts";
 
 /** Binds a UDP socket. @throws SocketError */

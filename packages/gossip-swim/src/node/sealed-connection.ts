@@ -3,7 +3,7 @@ import type { Security } from "../security/security.ts";
 import { sealStream, type StreamSide } from "../security/stream.ts";
 import { encodeStream } from "../codec/stream/encode-stream.ts";
 import { isSecurityError } from "../security/errors.ts";
-import { StreamOpener } from "../security/stream-opener.ts";
+import { StreamDecryptor } from "../security/stream-decryptor.ts";
 
 /**
  * Adds label and encryption to a stream, for the dialer or the acceptor. If the acceptor rejects the dialer's message,
@@ -31,7 +31,7 @@ async function* openFrames(
   side: StreamSide,
   onRefused: () => void,
 ): AsyncGenerator<Uint8Array> {
-  const opener = new StreamOpener(security, side === "dialer" ? "acceptor" : "dialer");
+  const opener = new StreamDecryptor(security, side === "dialer" ? "acceptor" : "dialer");
   for await (const chunk of connection.frames) {
     let plain: Uint8Array | undefined;
     try {

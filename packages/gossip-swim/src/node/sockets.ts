@@ -1,11 +1,11 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { onAbort } from "../driver/or-aborted.ts";
-import { Guard } from "../guard.ts";
+import { CallbackGuard } from "../callback-guard.ts";
 import { SocketConnection, type SwimConnection } from "./connection.ts";
 import { createCounts, type SwimSocketsCounts } from "./counts.ts";
 import { isSocketError, SocketError, toSocketError } from "./errors.ts";
-import { unmapHost } from "./family.ts";
+import { unmapHost } from "./address-family.ts";
 import { portAttemptsMax } from "./limits.ts";
 import {
   resolveSocketsOptions,
@@ -153,7 +153,7 @@ class Sockets implements SwimSockets {
     const connection = new SocketConnection(socket, { remote, timeoutMs, mayBuffer: mayHold });
     this.#keep(connection);
     void connection.gone.then(() => (this.#inboundBytes -= heldBytes));
-    const guard = new Guard((error, what) => {
+    const guard = new CallbackGuard((error, what) => {
       connection.destroy();
       settings.guard.report(error, what);
     });

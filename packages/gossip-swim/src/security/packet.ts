@@ -1,6 +1,6 @@
 import { assert } from "../internal/assert.ts";
 import { isAt } from "../internal/bytes.ts";
-import { BOX_OVERHEAD_BYTES, openBox, writeBox } from "./box.ts";
+import { ENCRYPTION_OVERHEAD_BYTES, decryptPayload, encryptPayload } from "./encrypted-payload.ts";
 import { LABEL_MARK, sealingKey, type Security } from "./security.ts";
 
 /** Why a packet was rejected: it has another label or none, no key decrypts it, or it is empty. */
@@ -9,7 +9,7 @@ export type PacketFault = "wrong-label" | "undecryptable" | "empty";
 /** Bytes that {@link sealPacket} adds. */
 export function packetOverheadBytes(security: Security): number {
   const key = sealingKey(security);
-  return security.labelHeader.length + (key === undefined ? 0 : BOX_OVERHEAD_BYTES);
+  return security.labelHeader.length + (key === undefined ? 0 : ENCRYPTION_OVERHEAD_BYTES);
 }
 
 /** Adds the label, and encrypts if there are keys. Returns the packet itself if there is nothing to do. */
@@ -22,7 +22,11 @@ export function sealPacket(plain: Uint8Array, security: Security): Uint8Array {
   }
   const packet = Buffer.allocUnsafe(plain.length + packetOverheadBytes(security));
   packet.set(labelHeader);
-  writeBox(packet, labelHeader.length, plain, { key, nonce: nextNonce(), additionalData: label });
+  encryptPayload(packet, labelHeader.length, plain, {
+    key,
+    nonce: nextNonce(),
+    additionalData: label,
+  });
   return packet;
 }
 
@@ -35,7 +39,7 @@ export function openPacket(bytes: Uint8Array, security: Security): Uint8Array | 
   if (body === undefined) return "wrong-label";
   if (body.length === 0) return "empty";
   if (security.keyRing === undefined) return body;
-  const plain = openBox(body, security.keyRing.keys, security.label);
+  const plain = decryptPayload(body, security.keyRing.keys, security.label);
   // Until all nodes encrypt, a packet that does not decrypt is treated as plain text.
   return plain ?? (security.verifyIncoming ? "undecryptable" : body);
 }

@@ -1,5 +1,5 @@
 import { assert } from "../internal/assert.ts";
-import { BOX_OVERHEAD_BYTES, writeBox } from "./box.ts";
+import { ENCRYPTION_OVERHEAD_BYTES, encryptPayload } from "./encrypted-payload.ts";
 import { SecurityError } from "./errors.ts";
 import { encryptedStreamBytesMax } from "./limits.ts";
 import { sealingKey, type Security } from "./security.ts";
@@ -24,7 +24,7 @@ export function sealStream(plain: Uint8Array, security: Security, from: StreamSi
   if (key === undefined) {
     return labelHeader.length === 0 ? plain : Buffer.concat([labelHeader, plain]);
   }
-  const length = BOX_OVERHEAD_BYTES + plain.length;
+  const length = ENCRYPTION_OVERHEAD_BYTES + plain.length;
   if (length > encryptedStreamBytesMax) throw tooLarge(length);
   const boxStart = labelHeader.length + ENCRYPTED_HEADER_BYTES;
   const stream = Buffer.allocUnsafe(boxStart + length);
@@ -33,7 +33,7 @@ export function sealStream(plain: Uint8Array, security: Security, from: StreamSi
   stream.writeUInt32BE(length, labelHeader.length + 1);
   const header = stream.subarray(labelHeader.length, boxStart);
   const additionalData = streamData(header, security);
-  writeBox(stream, boxStart, plain, { key, nonce: security.nextNonce(), additionalData });
+  encryptPayload(stream, boxStart, plain, { key, nonce: security.nextNonce(), additionalData });
   return stream;
 }
 

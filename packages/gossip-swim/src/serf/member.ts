@@ -1,10 +1,10 @@
 import type { Address } from "../address.ts";
 import type { CallOptions, SwimDriver } from "../driver/driver.ts";
 import type { CoreEvent } from "../events.ts";
-import type { Guard } from "../guard.ts";
+import type { CallbackGuard } from "../callback-guard.ts";
 import { startSwimMember, type SwimMember } from "../node/member.ts";
 import type { SerfEvent, TaggedMember } from "./core/member.ts";
-import type { SerfAnswer } from "./core/questions.ts";
+import type { SerfAnswer } from "./core/open-queries.ts";
 import type { SerfMemberOptions, SerfQueryOptions } from "./options.ts";
 import { noBytes } from "../codec/bytes.ts";
 import { encodeText } from "../codec/text.ts";
@@ -13,7 +13,7 @@ import { Listeners } from "../driver/listeners.ts";
 import { orAborted } from "../driver/or-aborted.ts";
 import { isCodecError, SwimError } from "../errors.ts";
 import { bindHooks } from "../guard-hooks.ts";
-import { ownBytes, requireType } from "../mistakes.ts";
+import { copyBytesArgument, requireType } from "../argument-checks.ts";
 import { resolveConfig } from "../options.ts";
 import { memberRetentionMs, responseBytesMax } from "./core/limits.ts";
 import { Serf } from "./core/serf.ts";
@@ -109,7 +109,7 @@ class SerfNode implements SerfMember {
   readonly serf: Serf;
   readonly #options: SerfMemberOptions;
   readonly #swim: SwimMember;
-  readonly #guard: Guard;
+  readonly #guard: CallbackGuard;
   readonly #listeners: Listeners<SerfEvent>;
   /** Called when the leave message was broadcast often enough, or when waiting for it ends early. */
   #onLeaveSpread = (): void => undefined;
@@ -309,7 +309,7 @@ class SerfNode implements SerfMember {
 /** @throws SwimError `invalid-argument` */
 function ownMessage(name: string, payload: Uint8Array): { name: string; payload: Uint8Array } {
   requireType(name, "a name", "string");
-  return { name, payload: ownBytes(textAsBytes(payload), "a payload", Infinity) };
+  return { name, payload: copyBytesArgument(textAsBytes(payload), "a payload", Infinity) };
 }
 
 /** Converts a string payload to bytes. Serf's format has one type for both, so plain JavaScript may pass a string. */

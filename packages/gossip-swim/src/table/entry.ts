@@ -34,6 +34,6 @@ function compareValues(a: Uint8Array | undefined, b: Uint8Array | undefined): nu
 }
 
 /** Returns a map key for topic and key. */
-export function placeOf({ topic, key }: Pick<TableEntry, "topic" | "key">): string {
+export function entryKeyOf({ topic, key }: Pick<TableEntry, "topic" | "key">): string {
   return `${topic.length} ${topic}${key}`;
 }

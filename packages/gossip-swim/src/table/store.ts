@@ -1,10 +1,10 @@
-import { isNewer, placeOf, type TableEntry } from "./entry.ts";
+import { isNewer, entryKeyOf, type TableEntry } from "./entry.ts";
 import { hashOfBytes, hashOfText, mix32 } from "../internal/hash.ts";
-import { PartsDigest } from "../internal/parts-digest.ts";
+import { BucketDigest } from "../internal/bucket-digest.ts";
 import { tableEntriesMax, tableTimeLeadMax } from "../limits.ts";
 
 /** Number of digest buckets. Keys are assigned to them by their hash. */
-export const TABLE_PARTS = 256;
+export const TABLE_BUCKETS = 256;
 
 /** Called for each entry that replaces another one. */
 export type OnStored = (entry: TableEntry) => void;
@@ -15,7 +15,7 @@ export type OnStored = (entry: TableEntry) => void;
  */
 export class TableStore {
   /** Digest of the entries that are not deleted: equal on two nodes with equal tables. */
-  readonly digest: PartsDigest = new PartsDigest(TABLE_PARTS);
+  readonly digest: BucketDigest = new BucketDigest(TABLE_BUCKETS);
   readonly #entries = new Map<string, TableEntry>();
   readonly #onStored: OnStored;
   #time = 0;
@@ -29,7 +29,7 @@ export class TableStore {
   }
 
   get(topic: string, key: string): TableEntry | undefined {
-    return this.#entries.get(placeOf({ topic, key }));
+    return this.#entries.get(entryKeyOf({ topic, key }));
   }
 
   entries(): IterableIterator<TableEntry> {
@@ -49,7 +49,7 @@ export class TableStore {
   merge(entry: TableEntry): boolean {
     if (entry.time > this.#time + tableTimeLeadMax) return false;
     this.#time = Math.max(this.#time, entry.time);
-    const known = this.#entries.get(placeOf(entry));
+    const known = this.#entries.get(entryKeyOf(entry));
     if (known === undefined ? this.size >= tableEntriesMax : !isNewer(entry, known)) return false;
     this.#set(entry);
     return true;
@@ -65,7 +65,7 @@ export class TableStore {
   }
 
   #set(entry: TableEntry): void {
-    const place = placeOf(entry);
+    const place = entryKeyOf(entry);
     const before = this.#entries.get(place);
     if (before !== undefined) this.#toggleDigest(place, before);
     this.#entries.set(place, entry);
@@ -83,6 +83,6 @@ export class TableStore {
 }
 
 /** The hash that assigns entries to the buckets of {@link TableStore.digest}. */
-export function hashOfPlace(entry: TableEntry): number {
-  return hashOfText(placeOf(entry));
+export function hashEntryKey(entry: TableEntry): number {
+  return hashOfText(entryKeyOf(entry));
 }

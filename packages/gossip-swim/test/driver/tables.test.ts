@@ -2,7 +2,7 @@ import { afterEach, expect, test } from "vitest";
 import type { SwimDriver, SwimDriverOptions, Tables } from "../../src/driver/index.ts";
 import { createTables } from "../../src/driver/index.ts";
 import { decodeEntries, encodeEntries } from "../../src/table/codec.ts";
-import { TABLE_PARTS } from "../../src/table/store.ts";
+import { TABLE_BUCKETS } from "../../src/table/store.ts";
 import type { TableChange } from "../../src/table/watcher.ts";
 import { createMemoryNetwork } from "./memory-network.ts";
 
@@ -161,7 +161,7 @@ test("updates that arrive while a member leaves are accepted, and not spread", a
   // The member leaves while the answer to its comparison is under way.
   b.serve(16, () => {
     void a.driver.leave();
-    return encodeEntries(news, network.clock.now(), TABLE_PARTS / 8);
+    return encodeEntries(news, network.clock.now(), TABLE_BUCKETS / 8);
   });
   await network.advance(1500);
   expect(a.driver.status()).toBe("left");

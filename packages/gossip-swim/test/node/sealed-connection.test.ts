@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { StreamConnection } from "../../src/driver/ports.ts";
 import { sealedConnection } from "../../src/node/sealed-connection.ts";
 import { createSecurity, type Security } from "../../src/security/security.ts";
-import { StreamOpener } from "../../src/security/stream-opener.ts";
+import { StreamDecryptor } from "../../src/security/stream-decryptor.ts";
 import { listOf } from "./open-sockets.ts";
 import { hex, labelled16, of32 } from "../security/vectors.ts";
 
@@ -22,7 +22,7 @@ async function answerTo(request: Uint8Array, security: Security): Promise<string
   await expect(listOf(frames)).rejects.toMatchObject({ name: "SecurityError" });
   expect(isClosed).toBe(true);
   const [answer] = sent;
-  const plain = answer && new StreamOpener(security, "acceptor").push(answer);
+  const plain = answer && new StreamDecryptor(security, "acceptor").push(answer);
   return plain && Buffer.from(plain).toString("latin1");
 }
 

@@ -6,7 +6,7 @@ import type {
   NetworkService,
   OverlayNetwork,
 } from "../types.ts";
-import { type Affected, type NetworkModel, nothingAffected } from "./model.ts";
+import { type AffectedIds, type NetworkModel, nothingAffected } from "./model.ts";
 import type { Steps } from "./steps.ts";
 
 type Item =
@@ -25,7 +25,7 @@ export class Admission {
   readonly #model: NetworkModel;
   /** By kind and id. An item without a refusal has not been tried yet. */
   readonly #waiting = new Map<string, Item & { readonly refusal?: Refusal }>();
-  #affected: Affected = nothingAffected();
+  #affected: AffectedIds = nothingAffected();
 
   constructor(model: NetworkModel) {
     this.#model = model;
@@ -42,7 +42,7 @@ export class Admission {
     this.#waiting.clear();
   }
 
-  *apply(change: NetworkChange): Steps<Affected> {
+  *apply(change: NetworkChange): Steps<AffectedIds> {
     this.#affected = nothingAffected();
     for (const kind of this.#waiting.size === 0 ? [] : KINDS) {
       const { put = [], remove = [] } = change[`${kind}s`] ?? {};

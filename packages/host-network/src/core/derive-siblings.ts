@@ -1,9 +1,9 @@
 import type { NetworkService } from "../types.ts";
-import { addressesIn, type Directory, membersOf } from "./directory.ts";
+import { addressesIn, type ServiceDirectory, membersOf } from "./directory.ts";
 import { element, type Resource } from "./resource.ts";
 
 /** The resources that make sibling services see each other's virtual IPs as source addresses. Includes members that are not ready, since they already open connections. */
-export function siblingResources(service: NetworkService, directory: Directory): Resource[] {
+export function siblingResources(service: NetworkService, directory: ServiceDirectory): Resource[] {
   const { id, addresses, siblingGroup, callsFromVirtualIp = false } = service;
   if (siblingGroup === undefined) return [];
   const members = membersOf(directory, directory.model.membersByService.get(id));

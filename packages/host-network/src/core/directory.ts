@@ -2,24 +2,24 @@ import type { Member } from "../types.ts";
 import type { NetworkModel } from "./model.ts";
 
 /** The desired state, and which of its members get connections. */
-export interface Directory {
+export interface ServiceDirectory {
   readonly model: NetworkModel;
   /** Whether the member is ready, and its host is not lost. */
   readonly isReady: (member: Member) => boolean;
 }
 
 /** The members with these ids. */
-export function membersOf({ model }: Directory, ids: Iterable<string>): Member[] {
+export function membersOf({ model }: ServiceDirectory, ids: Iterable<string>): Member[] {
   return [...ids].flatMap((id) => model.members.get(id) ?? []);
 }
 
 /** Whether the member stands by, and its host is not lost. */
-export function isStandby({ isReady }: Directory, member: Member): boolean {
+export function isStandby({ isReady }: ServiceDirectory, member: Member): boolean {
   return member.standby === true && isReady({ ...member, ready: true });
 }
 
 /** The members to which the names and virtual IPs of a service lead: the ready ones, or else those that stand by. */
-export function servingMembers(directory: Directory, serviceId: string): Member[] {
+export function servingMembers(directory: ServiceDirectory, serviceId: string): Member[] {
   const members = membersOf(directory, directory.model.membersByService.get(serviceId));
   const ready = members.filter(directory.isReady);
   return ready.length > 0 ? ready : members.filter((member) => isStandby(directory, member));

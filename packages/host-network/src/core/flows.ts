@@ -1,6 +1,6 @@
 import type { Member } from "../types.ts";
 import { addressClaim, portClaim } from "./claims.ts";
-import { type Directory, servingMembers } from "./directory.ts";
+import { type ServiceDirectory, servingMembers } from "./directory.ts";
 import { contains, parseIpv4, parseSubnet } from "./ipv4.ts";
 import { mappingOf, parseIpv6 } from "./ipv6.ts";
 import type { NetworkModel } from "./model.ts";
@@ -58,7 +58,7 @@ export interface StaleFlows {
   readonly untranslated: readonly Flow[];
 }
 
-export interface FlowContext extends Directory {
+export interface FlowContext extends ServiceDirectory {
   /** IPv4 addresses of members that were just removed, maybe with their service. */
   readonly removed: ReadonlySet<string>;
   /** The addresses of this host. */

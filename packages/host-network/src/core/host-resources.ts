@@ -3,7 +3,7 @@ import type { HostConfig } from "./config.ts";
 import { siblingResources } from "./derive-siblings.ts";
 import { memberResources, networkResources, serviceResources } from "./derive.ts";
 import { addressesIn, servingMembers } from "./directory.ts";
-import type { Affected, NetworkModel } from "./model.ts";
+import type { AffectedIds, NetworkModel } from "./model.ts";
 import { ResourceSet } from "./resource-set.ts";
 import type { Resource, ServiceContext } from "./resource.ts";
 import type { Steps } from "./steps.ts";
@@ -24,7 +24,7 @@ export class HostResources {
   }
 
   /** Updates the resources that a change of the model affects. */
-  *update({ networks, members, services }: Affected): Steps<void> {
+  *update({ networks, members, services }: AffectedIds): Steps<void> {
     const model = this.#model;
     for (const id of networks) {
       const network = model.networks.get(id);

@@ -16,13 +16,13 @@ import { Multimap } from "./multimap.ts";
 import type { Steps } from "./steps.ts";
 
 /** Ids of everything that a change affects, directly or through references. */
-export interface Affected {
+export interface AffectedIds {
   readonly networks: Set<string>;
   readonly members: Set<string>;
   readonly services: Set<string>;
 }
 
-export function nothingAffected(): Affected {
+export function nothingAffected(): AffectedIds {
   return { networks: new Set(), members: new Set(), services: new Set() };
 }
 
@@ -63,7 +63,7 @@ export class NetworkModel {
   }
 
   /** Applies a change, and adds what it affects to `affected`. If `check` throws, nothing was changed. */
-  *apply(change: NetworkChange, affected: Affected = nothingAffected()): Steps<Affected> {
+  *apply(change: NetworkChange, affected: AffectedIds = nothingAffected()): Steps<AffectedIds> {
     const { networks = {}, members = {}, services = {} } = change;
     yield* this.check(change);
     yield* replace(this.networks, networks, (network, isThere) =>
@@ -88,7 +88,7 @@ export class NetworkModel {
   }
 
   /** Everything that depends on whether a host is reachable. */
-  affectedByHost(host: string): Affected {
+  affectedByHost(host: string): AffectedIds {
     const members = new Set(this.membersByHost.get(host));
     const services = new Set<string>();
     for (const id of members) {
@@ -98,14 +98,14 @@ export class NetworkModel {
     return { networks: new Set(), members, services };
   }
 
-  #indexNetwork(network: OverlayNetwork, isThere: boolean, affected: Affected): void {
+  #indexNetwork(network: OverlayNetwork, isThere: boolean, affected: AffectedIds): void {
     this.#claim(claimsOfNetwork(network), { kind: "network", id: network.id }, isThere);
     affected.networks.add(network.id);
     for (const id of this.membersByNetwork.get(network.id)) affected.members.add(id);
     for (const id of this.servicesByNetwork.get(network.id)) affected.services.add(id);
   }
 
-  #indexMember(member: Member, isThere: boolean, affected: Affected): void {
+  #indexMember(member: Member, isThere: boolean, affected: AffectedIds): void {
     const { id, host, addresses, names, serviceId } = member;
     const update = isThere ? "add" : "delete";
     this.#claim(claimsOfMember(member), { kind: "member", id }, isThere);
@@ -121,7 +121,7 @@ export class NetworkModel {
     affected.services.add(serviceId);
   }
 
-  #indexService(service: NetworkService, isThere: boolean, affected: Affected): void {
+  #indexService(service: NetworkService, isThere: boolean, affected: AffectedIds): void {
     const { id, addresses, ports } = service;
     const update = isThere ? "add" : "delete";
     this.#claim(claimsOfService(service), { kind: "service", id }, isThere);

@@ -8,7 +8,7 @@ import { balancerRule, familyOf } from "./table.ts";
  * Commands that apply changes, in this order. There is no unprotected moment: a virtual IP is added to this host only
  * after its nftables rules, and removed before them.
  */
-export interface Plan {
+export interface CommandPlan {
   /** Changes of the WireGuard device and its peers. */
   readonly wireGuard: readonly ResourceChange[];
   /** Lines for `ip`: remove addresses, then add devices, their addresses and neighbours. */
@@ -27,7 +27,7 @@ export interface Plan {
 }
 
 /** @param table Name of the nftables table. */
-export function* planOf(changes: readonly ResourceChange[], table: string): Steps<Plan> {
+export function* planOf(changes: readonly ResourceChange[], table: string): Steps<CommandPlan> {
   const lines = new PlanLines(goneDevices(changes));
   for (const { before, after } of changes) {
     if (after === undefined) lines.remove(before);
@@ -161,7 +161,7 @@ class PlanLines {
     }
   }
 
-  toPlan(table: string): Plan {
+  toPlan(table: string): CommandPlan {
     return {
       wireGuard: this.#wireGuard,
       links: [

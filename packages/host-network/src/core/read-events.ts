@@ -2,10 +2,10 @@
  * What must be checked after an event. `members`: their ports in the bridges. `host`: also the iptables rules and IP
  * forwarding, which is cheap. `all`: also everything else.
  */
-export type Damage = (typeof DAMAGES)[number];
+export type RepairScope = (typeof REPAIR_SCOPES)[number];
 
 /** Each includes the earlier ones. */
-export const DAMAGES = ["members", "host", "all"] as const;
+export const REPAIR_SCOPES = ["members", "host", "all"] as const;
 
 /** The context needed to distinguish external changes from this package's own. */
 export interface EventContext {
@@ -17,7 +17,7 @@ export interface EventContext {
 }
 
 /** Classifies a line of `nft monitor`. It also reports the changes of iptables, unless that is the legacy variant. */
-export function damageInRules(line: string, context: EventContext): Damage | undefined {
+export function classifyRuleEvent(line: string, context: EventContext): RepairScope | undefined {
   // The kernel dropped events.
   if (line.startsWith("# ERROR")) return "all";
   const [verb, kind, , table, chain = ""] = line.split(" ", 5);
@@ -32,7 +32,10 @@ export function damageInRules(line: string, context: EventContext): Damage | und
 }
 
 /** Classifies a line of `ip -oneline monitor link address netconf`. */
-export function damageInLinks(line: string, { isWanted }: EventContext): Damage | undefined {
+export function classifyLinkEvent(
+  line: string,
+  { isWanted }: EventContext,
+): RepairScope | undefined {
   if (/^(inet6?|ipv[46]) all forwarding off/.test(line)) return "host";
   const [, device, address] = /^Deleted \d+: (\S+) +inet (\S+)/.exec(line) ?? [];
   if (address !== undefined) return isWanted(`address ${device} ${address}`) ? "all" : undefined;

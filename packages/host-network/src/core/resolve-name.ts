@@ -1,12 +1,12 @@
 import type { Member, OverlayNetwork } from "../types.ts";
-import { type Asker, networkAt } from "./asker.ts";
+import { type DnsClient, networkAt } from "./dns-client.ts";
 import { addressClaim } from "./claims.ts";
-import { addressesIn, type Directory, membersOf, servingMembers } from "./directory.ts";
+import { addressesIn, type ServiceDirectory, membersOf, servingMembers } from "./directory.ts";
 import { mappingOf } from "./ipv6.ts";
 import { nameKey, type NetworkModel } from "./model.ts";
 
 /** The result of a lookup. */
-export type Answer =
+export type LookupResult =
   /** With `isOrdered`, the first address must stay the first. */
   | {
       readonly kind: "addresses";
@@ -23,10 +23,10 @@ export type Answer =
 
 /** Resolves a name for the sender of a query. `type` is the DNS record type. */
 export function resolveName(
-  directory: Directory,
+  directory: ServiceDirectory,
   { name, type }: { readonly name: string; readonly type: string },
-  { networkIds, member }: Asker,
-): Answer {
+  { networkIds, member }: DnsClient,
+): LookupResult {
   const reverse = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\.in-addr\.arpa$/i.exec(name);
   if (reverse !== null) {
     return resolveAddress(directory.model, reverse.slice(1).reverse().join("."), networkIds);
@@ -90,7 +90,7 @@ function resolveIpv6Address(
   model: NetworkModel,
   name: string,
   networkIds: readonly string[],
-): Answer {
+): LookupResult {
   const number = BigInt(`0x${name.split(".", 32).reverse().join("")}`);
   for (const id of networkIds) {
     const network = model.networks.get(id);
@@ -102,7 +102,11 @@ function resolveIpv6Address(
 }
 
 /** `undefined` if the network does not have this name. */
-function addressesOf(directory: Directory, networkId: string, name: string): string[] | undefined {
+function addressesOf(
+  directory: ServiceDirectory,
+  networkId: string,
+  name: string,
+): string[] | undefined {
   const { model, isReady } = directory;
   const services = model.servicesByName.get(nameKey(networkId, name));
   if (services.size > 0)
@@ -119,7 +123,7 @@ function addressesOf(directory: Directory, networkId: string, name: string): str
   return addressesIn(networkId, ready.length > 0 ? ready : members);
 }
 
-function addressesOfService(directory: Directory, networkId: string, id: string): string[] {
+function addressesOfService(directory: ServiceDirectory, networkId: string, id: string): string[] {
   const { addresses = [] } = directory.model.services.get(id) ?? {};
   const { virtualIp } = addresses.find((each) => each.networkId === networkId) ?? {};
   if (virtualIp !== undefined) return [virtualIp];
@@ -131,7 +135,7 @@ function addressesOfService(directory: Directory, networkId: string, id: string)
  * health. The others that have the name follow, since clusters find their members so. `undefined` if it does not have the name.
  */
 function addressesForReplica(
-  directory: Directory,
+  directory: ServiceDirectory,
   self: Member,
   [networkId, name]: Reading,
 ): string[] | undefined {
@@ -157,7 +161,7 @@ function resolveAddress(
   model: NetworkModel,
   address: string,
   networkIds: readonly string[],
-): Answer {
+): LookupResult {
   const { id: networkId = "", domains = [] } = networkAt(model, address) ?? {};
   if (!networkIds.includes(networkId)) return { kind: "not-ours" };
   const owner = model.claims.get(addressClaim(networkId, address));

@@ -1,6 +1,6 @@
 import * as packet from "dns-packet";
 import { isIpv6 } from "../core/ipv6.ts";
-import type { Answer } from "../core/resolve-name.ts";
+import type { LookupResult } from "../core/resolve-name.ts";
 import { DNS_TTL_SECONDS } from "../limits.ts";
 
 /** The used parts of a DNS query. */
@@ -38,7 +38,7 @@ export function decodeQuery(bytes: Buffer): Query | undefined {
  * Encodes a response of at most `bytesMax` bytes. If answers do not fit, it is marked as truncated, and the client
  * retries over TCP.
  */
-export function encodeAnswer(query: Query, answer: Answer, bytesMax: number): Buffer {
+export function encodeAnswer(query: Query, answer: LookupResult, bytesMax: number): Buffer {
   if (answer.kind === "no-such-name") return encodeFailure(query, "no-such-name");
   let answers = answersOf(query.question.name, answer);
   let bytes = encode(query, { flags: packet.AUTHORITATIVE_ANSWER, answers });
@@ -67,7 +67,7 @@ function encode(
   });
 }
 
-function answersOf(name: string, answer: Answer): packet.Answer[] {
+function answersOf(name: string, answer: LookupResult): packet.Answer[] {
   const common = { name, ttl: DNS_TTL_SECONDS };
   switch (answer.kind) {
     case "addresses":

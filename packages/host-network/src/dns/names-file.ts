@@ -1,5 +1,5 @@
 import { readFile, rename, writeFile } from "node:fs/promises";
-import { type Directory, isStandby } from "../core/directory.ts";
+import { type ServiceDirectory, isStandby } from "../core/directory.ts";
 import type { Steps } from "../core/steps.ts";
 import { runInSlices } from "../driver/run-in-slices.ts";
 import type { NetworkState } from "../types.ts";
@@ -16,7 +16,7 @@ export interface NameSettings {
 /** Replaces the file atomically. It is of no use after a power failure, so it is not synced. */
 export async function writeNames(
   file: string,
-  directory: Directory,
+  directory: ServiceDirectory,
   settings: NameSettings,
 ): Promise<void> {
   const text = await runInSlices(encode(directory, settings));
@@ -30,7 +30,7 @@ export async function readNames(file: string): Promise<NameSettings & NetworkSta
   return content as NameSettings & NetworkState;
 }
 
-function* encode(directory: Directory, settings: NameSettings): Steps<string> {
+function* encode(directory: ServiceDirectory, settings: NameSettings): Steps<string> {
   const { model, isReady } = directory;
   const networks = [...model.networks.values()];
   const [members, services] = [[...model.members.values()], [...model.services.values()]];

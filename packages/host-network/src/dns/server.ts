@@ -1,8 +1,8 @@
 import { createSocket, type Socket as DatagramSocket, type SocketOptions } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
-import { askerOf, mayAsk } from "../core/asker.ts";
-import type { Directory } from "../core/directory.ts";
+import { identifyDnsClient, mayForwardTo } from "../core/dns-client.ts";
+import type { ServiceDirectory } from "../core/directory.ts";
 import { resolveName } from "../core/resolve-name.ts";
 import {
   DNS_CONNECTIONS_MAX,
@@ -24,19 +24,19 @@ interface Client {
 }
 
 /** Replaces the lookup before each datagram, which is asynchronous even for an IP address. */
-const asItIs: NonNullable<SocketOptions["lookup"]> = (address, _options, done) =>
+const identityLookup: NonNullable<SocketOptions["lookup"]> = (address, _options, done) =>
   done(null, address, 4);
 
 /** The DNS server of this host, over UDP and TCP. */
 export class NameServer {
-  readonly #directory: Directory;
+  readonly #directory: ServiceDirectory;
   readonly #forwarder: Forwarder;
   readonly #connections = new Set<Socket>();
   readonly #cache = new ResponseCache();
   #sockets: { readonly datagrams: DatagramSocket; readonly server: Server } | undefined;
-  #turn = 0;
+  #rotation = 0;
 
-  constructor(directory: Directory, forwarder: Forwarder) {
+  constructor(directory: ServiceDirectory, forwarder: Forwarder) {
     this.#directory = directory;
     this.#forwarder = forwarder;
   }
@@ -57,7 +57,7 @@ export class NameServer {
   async resume(place: { readonly port: number } | { readonly fd: number }): Promise<number> {
     const server = createServer((socket) => this.#serve(socket));
     server.maxConnections = DNS_CONNECTIONS_MAX;
-    const datagrams = createSocket({ type: "udp4", lookup: asItIs });
+    const datagrams = createSocket({ type: "udp4", lookup: identityLookup });
     datagrams.on("message", (bytes, { address, port }) => {
       this.#respond(bytes, { address, transport: "udp" }, (response) => {
         if (response !== undefined && this.#sockets !== undefined)
@@ -118,18 +118,20 @@ export class NameServer {
       send(known);
       return;
     }
-    const asker = askerOf(this.#directory.model, client.address);
+    const asker = identifyDnsClient(this.#directory.model, client.address);
     const answer = resolveName(this.#directory, query.question, asker);
     if (answer.kind !== "not-ours") {
       const turned =
         answer.kind === "addresses" && answer.isOrdered !== true
-          ? { kind: answer.kind, addresses: this.#takeTurns(answer.addresses) }
+          ? { kind: answer.kind, addresses: this.#rotate(answer.addresses) }
           : answer;
       const response = encodeAnswer(query, turned, bytesMax(query, client.transport));
       if (isDatagram) this.#cache.put(client.address, bytes, response);
       send(response);
-    } else if (asker.hasWayOut || asker.resolvers !== undefined) {
-      const own = asker.resolvers?.filter((each) => mayAsk(this.#directory.model, asker, each));
+    } else if (asker.hasExternalAccess || asker.resolvers !== undefined) {
+      const own = asker.resolvers?.filter((each) =>
+        mayForwardTo(this.#directory.model, asker, each),
+      );
       void this.#forwarder
         .ask(bytes, client.transport, own)
         .then((response) => send(response ?? encodeFailure(query, "server-failure")));
@@ -139,9 +141,9 @@ export class NameServer {
   }
 
   /** Rotates the addresses, because many clients use only the first one. */
-  #takeTurns(addresses: readonly string[]): string[] {
-    this.#turn = (this.#turn + 1) % 2 ** 31;
-    const first = this.#turn % addresses.length;
+  #rotate(addresses: readonly string[]): string[] {
+    this.#rotation = (this.#rotation + 1) % 2 ** 31;
+    const first = this.#rotation % addresses.length;
     return [...addresses.slice(first), ...addresses.slice(0, first)];
   }
 }

@@ -83,12 +83,12 @@ function* moveCommands(
   { zones, inUse }: MovedFlows,
 ): Steps<string[]> {
   const moved = new Map<string, number>();
-  let room = MOVED_FLOWS_MAX - inUse.size;
+  let remaining = MOVED_FLOWS_MAX - inUse.size;
   for (const { key, zone } of flows) {
     yield;
     // The client's datagrams already go to another zone, so this entry is obsolete.
     if (zone !== (inUse.has(key) ? zones.get(key) : 0)) continue;
-    if (inUse.has(key) || room-- > 0) moved.set(key, FIRST_ZONE + ((zone + 1) % ZONES));
+    if (inUse.has(key) || remaining-- > 0) moved.set(key, FIRST_ZONE + ((zone + 1) % ZONES));
   }
   if (moved.size === 0) return [];
   const outdated = [...zones.keys()].filter((key) => moved.has(key) || !inUse.has(key));

@@ -8,14 +8,14 @@ import { mappingOf } from "../core/ipv6.ts";
 import { NetworkModel } from "../core/model.ts";
 import { mtuOf } from "../core/mtu.ts";
 import { nextHostAddress } from "../core/next-host.ts";
-import type { Damage } from "../core/read-events.ts";
+import type { RepairScope } from "../core/read-events.ts";
 import type { Link } from "../core/read-links.ts";
 import type { Steps } from "../core/steps.ts";
 import { ipv4Table } from "../core/table.ts";
 import { Forwarder } from "../dns/forwarder.ts";
 import { followHostResolvers } from "../dns/host-resolvers.ts";
 import { NameServer } from "../dns/server.ts";
-import { StandIn } from "../dns/stand-in.ts";
+import { FallbackDnsServer } from "../dns/fallback-server.ts";
 import { HostNetworkError, isHostNetworkError } from "../errors.ts";
 import type { HostNetwork, HostNetworkProblem, NetworkBridge } from "../host-network.ts";
 import {
@@ -31,7 +31,7 @@ import type {
   NetworkChange,
   NetworkState,
 } from "../types.ts";
-import { DamageWatch } from "./damage-watch.ts";
+import { DriftMonitor } from "./drift-monitor.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
 import type { HostNetworkParts } from "./parts.ts";
@@ -39,7 +39,7 @@ import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
 import { redirectInside } from "./redirect.ts";
 import { setReturnPath } from "./return-path.ts";
-import { Rounds } from "./rounds.ts";
+import { ChangeBatcher } from "./change-batcher.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { FlowCleaner } from "./stale-flows.ts";
 
@@ -54,11 +54,11 @@ export class HostNetworkDriver implements HostNetwork {
   readonly #kernel: Kernel;
   readonly #reconciler: Reconciler;
   readonly #names: NameServer;
-  readonly #standIn: StandIn | undefined;
+  readonly #standIn: FallbackDnsServer | undefined;
   readonly #flows: FlowCleaner;
-  readonly #watch: DamageWatch;
+  readonly #watch: DriftMonitor;
   readonly #memberMtus: MemberMtus;
-  readonly #rounds = new Rounds(() => this.#round());
+  readonly #rounds = new ChangeBatcher(() => this.#round());
   readonly #subscribers = new Set<() => void>();
   #obstacles: readonly HostNetworkObstacle[] = [];
   /** The problems and obstacles that the subscribers know. */
@@ -85,14 +85,14 @@ export class HostNetworkDriver implements HostNetwork {
     const forwarder = new Forwarder(followHostResolvers(this.#model, parts.resolvers));
     const directory = { model: this.#model, isReady };
     this.#names = new NameServer(directory, forwarder);
-    this.#standIn = parts.standIn && new StandIn(parts.standIn, directory, parts);
+    this.#standIn = parts.standIn && new FallbackDnsServer(parts.standIn, directory, parts);
     this.#flows = new FlowCleaner({ ...parts, table: config.table, model: this.#model, isReady });
-    this.#watch = new DamageWatch({
+    this.#watch = new DriftMonitor({
       ...parts,
       table: config.table,
       staticChains: Object.keys(ipv4Table({ ...config, dnsPort: DNS_PORT_PREFERRED }).chains),
       isWanted: (identity) => resources.has(identity),
-      repair: (damage) => this.#mend(damage),
+      repair: (damage) => this.#repair(damage),
     });
   }
 
@@ -288,7 +288,7 @@ export class HostNetworkDriver implements HostNetwork {
     if (failures.length > 0 || !this.#ports.areAllReserved) {
       this.#cancelRetry ??= clock.setTimer(RETRY_INTERVAL_MS, () => {
         this.#cancelRetry = undefined;
-        void this.#mend("none");
+        void this.#repair("none");
       });
     }
     const now = JSON.stringify([this.problems, this.#obstacles]);
@@ -312,14 +312,14 @@ export class HostNetworkDriver implements HostNetwork {
     const ofSizeMs = this.#model.members.size * COMPARISON_INTERVAL_MS_PER_MEMBER;
     const delayMs = Math.max(COMPARISON_INTERVAL_MS, ofSizeMs);
     this.#cancelTimer = this.#parts.clock.setTimer(delayMs, () => {
-      void this.#mend("all").finally(() => {
+      void this.#repair("all").finally(() => {
         if (this.#closing === undefined) this.#setTimer();
       });
     });
   }
 
   /** Finds and reverts changes of other programs. Also tries again what has failed. */
-  async #mend(damage: Damage | "none"): Promise<void> {
+  async #repair(damage: RepairScope | "none"): Promise<void> {
     if (!this.#hasState || this.#closing !== undefined) return;
     // The reconciler has logged each error, and a timer tries again.
     const ignore = (): undefined => undefined;

@@ -1,7 +1,7 @@
 import { portLines } from "../core/bridge-ports.ts";
 import type { HostConfig } from "../core/config.ts";
 import { wireGuardPrefix } from "../core/encryption.ts";
-import { type Plan, planOf } from "../core/plan.ts";
+import { type CommandPlan, planOf } from "../core/plan.ts";
 import { type Link, readLinks } from "../core/read-links.ts";
 import { type FoundTable, readTable } from "../core/read-table.ts";
 import { isDevice, type Resource } from "../core/resource.ts";
@@ -11,10 +11,10 @@ import { ipv6Table } from "../core/table6.ts";
 import {
   DNS_PORT_PREFERRED,
   NFT_INPUT_CHARS_MAX,
-  TRANSACTION_IN_CONVERSATION_CHARS_MAX,
+  COPROCESS_TRANSACTION_CHARS_MAX,
 } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
-import { Conversation } from "./conversation.ts";
+import { Coprocess } from "./coprocess.ts";
 import { flowTable } from "./flow-zones.ts";
 import { readFailures } from "./read-failures.ts";
 import { runInSlices } from "./run-in-slices.ts";
@@ -26,9 +26,9 @@ import { WireGuard } from "./wireguard.ts";
 export class Kernel {
   readonly #system: HostSystem;
   readonly #config: HostConfig;
-  readonly #ip: Conversation;
-  readonly #bridge: Conversation;
-  readonly #nft: Conversation;
+  readonly #ip: Coprocess;
+  readonly #bridge: Coprocess;
+  readonly #nft: Coprocess;
   readonly #wireGuard: WireGuard;
   /** The static rules as nft listed them after they were written, by family. */
   readonly #staticRules = new Map<string, string>();
@@ -46,7 +46,7 @@ export class Kernel {
     this.#wireGuard = new WireGuard(system, config, privateKey);
     this.#ip = batchProgram(system, "ip");
     this.#bridge = batchProgram(system, "bridge");
-    this.#nft = new Conversation(system, {
+    this.#nft = new Coprocess(system, {
       program: "nft",
       args: ["-i"],
       end: () => ({ text: "describe ip daddr", seen: /^payload expression, .*\n/m }),
@@ -54,7 +54,7 @@ export class Kernel {
   }
 
   /** Executes a plan. Continues after errors, and returns them. */
-  async carryOut(plan: Plan): Promise<string[]> {
+  async execute(plan: CommandPlan): Promise<string[]> {
     const failures = await this.#wireGuard.apply(plan.wireGuard);
     // `ip` and `bridge` exit at a line whose WireGuard device is missing, and would skip the other networks.
     const broken = failures.length === 0 ? undefined : ` ${wireGuardPrefix(this.#config)}`;
@@ -111,7 +111,8 @@ export class Kernel {
    */
   async holdTranslation(): Promise<void> {
     // The call rejects when the program has ended.
-    if (this.#nft.chars > NFT_INPUT_CHARS_MAX) await this.#nft.say(["quit"]).catch(() => undefined);
+    if (this.#nft.chars > NFT_INPUT_CHARS_MAX)
+      await this.#nft.send(["quit"]).catch(() => undefined);
     for (const { family, table } of this.#tables) {
       const held = `${family} ${table}_hold`;
       this.#heldTables.add(held);
@@ -221,7 +222,7 @@ export class Kernel {
     return value === undefined ? [] : [{ kind: "setting", path, value }];
   }
 
-  async #writeSettings(settings: Plan["settings"]): Promise<string[]> {
+  async #writeSettings(settings: CommandPlan["settings"]): Promise<string[]> {
     const failures: string[] = [];
     for (const [path, value] of settings) {
       try {
@@ -237,9 +238,9 @@ export class Kernel {
     if (commands.length === 0) return [];
     const line = commands.join("; ");
     const failure =
-      line.length > TRANSACTION_IN_CONVERSATION_CHARS_MAX
+      line.length > COPROCESS_TRANSACTION_CHARS_MAX
         ? await this.#load(commands)
-        : errorIn((await this.#nft.say([line])).output);
+        : errorIn((await this.#nft.send([line])).output);
     return failure === undefined ? [] : [`nft: ${failure}`];
   }
 
@@ -262,8 +263,8 @@ export class Kernel {
  * `ip` and `bridge` print the line number of failed commands. So the last line is an invalid command, whose error marks
  * the end.
  */
-function batchProgram(system: HostSystem, program: string): Conversation {
-  return new Conversation(system, {
+function batchProgram(system: HostSystem, program: string): Coprocess {
+  return new Coprocess(system, {
     program,
     args: ["-force", "-batch", "-"],
     end: (line) => ({
@@ -278,9 +279,9 @@ function removalCommands({ family, table }: TableDefinition): string[] {
   return [`add table ${family} ${table}`, `delete table ${family} ${table}`];
 }
 
-async function runLines(program: Conversation, lines: readonly string[]): Promise<string[]> {
+async function runLines(program: Coprocess, lines: readonly string[]): Promise<string[]> {
   if (lines.length === 0) return [];
-  const { output, firstLine } = await program.say(lines);
+  const { output, firstLine } = await program.send(lines);
   return readFailures(output, lines, firstLine);
 }
 

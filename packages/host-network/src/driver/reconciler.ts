@@ -184,7 +184,7 @@ export class Reconciler {
       : withLosses(await runInSlices(resources.takeChanges()), resources);
     const plan = await runInSlices(planOf(changes, config.table));
     this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
-    failures.push(...(await kernel.carryOut(plan)));
+    failures.push(...(await kernel.execute(plan)));
     if (this.#isStale) await this.setUpPorts();
     return failures;
   }

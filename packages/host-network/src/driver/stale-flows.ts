@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 import { findStaleFlows, type Flow, flowsOf, readFlows } from "../core/flows.ts";
-import type { Directory } from "../core/directory.ts";
+import type { ServiceDirectory } from "../core/directory.ts";
 import { type Family, UDP_FLOW_MARK } from "../core/table.ts";
 import { CONNTRACK_AT_ONCE_MAX } from "../limits.ts";
 import { moveFlows } from "./flow-zones.ts";
@@ -8,7 +8,8 @@ import type { HostNetworkParts } from "./parts.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { wakeClients } from "./wake-clients.ts";
 
-export interface FlowCleanerParts extends Directory, Pick<HostNetworkParts, "system" | "logger"> {
+export interface FlowCleanerParts
+  extends ServiceDirectory, Pick<HostNetworkParts, "system" | "logger"> {
   readonly table: string;
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { damageInLinks, damageInRules } from "../../src/core/read-events.ts";
+import { classifyLinkEvent, classifyRuleEvent } from "../../src/core/read-events.ts";
 
 const wanted = ["bridge wgl-1", "tunnel wglx-1", "address wgl-1 10.0.0.5/32"];
 const context = {
@@ -27,7 +27,7 @@ test.for([
   ["delete rule ip filter DOCKER handle 9", undefined],
   ["# new generation 8 by process 13695 (nft)", undefined],
 ] as const)("nft monitor: %s", ([line, damage]) => {
-  expect(damageInRules(line, context)).toBe(damage);
+  expect(classifyRuleEvent(line, context)).toBe(damage);
 });
 
 test.for([
@@ -48,5 +48,5 @@ test.for([
   ["Deleted 2: wgl-2: <BROADCAST,MULTICAST> mtu 1500 qdisc noop state DOWN", undefined],
   ["Deleted 2: wgl-1    inet 10.0.0.6/32 scope global wgl-1", undefined],
 ] as const)("ip monitor: %s", ([line, damage]) => {
-  expect(damageInLinks(line, context)).toBe(damage);
+  expect(classifyLinkEvent(line, context)).toBe(damage);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askerOf } from "../../src/core/asker.ts";
+import { identifyDnsClient } from "../../src/core/dns-client.ts";
 import { findStaleFlows } from "../../src/core/flows.ts";
 import { resolveName } from "../../src/core/resolve-name.ts";
 import { finish } from "../../src/core/steps.ts";
@@ -41,7 +41,11 @@ function setup(members: readonly Member[], { hasVirtualIp = true } = {}) {
   });
   const directory = { model, isReady: (member: Member) => wanted.isReady(member) };
   const lookUp = (from: number, name: string): string => {
-    const answer = resolveName(directory, { name, type: "A" }, askerOf(model, `10.0.1.${from}`));
+    const answer = resolveName(
+      directory,
+      { name, type: "A" },
+      identifyDnsClient(model, `10.0.1.${from}`),
+    );
     return answer.kind === "addresses" ? answer.addresses.join() : answer.kind;
   };
   const targets = (): string[] =>

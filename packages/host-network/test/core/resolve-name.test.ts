@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askerOf, mayAsk } from "../../src/core/asker.ts";
+import { identifyDnsClient, mayForwardTo } from "../../src/core/dns-client.ts";
 import { NetworkModel } from "../../src/core/model.ts";
 import { resolveName } from "../../src/core/resolve-name.ts";
 import { finish } from "../../src/core/steps.ts";
@@ -66,7 +66,7 @@ test.for([
   ["10.0.3.22", "db-1", "not-ours"],
 ] as const)("for %s, the name %s is %s", ([from, name, expected]) => {
   const directory = { model, isReady: ({ ready }: Member) => ready };
-  const answer = resolveName(directory, { name, type: "A" }, askerOf(model, from));
+  const answer = resolveName(directory, { name, type: "A" }, identifyDnsClient(model, from));
   const shown = { name: answer.kind, addresses: [], ...answer };
   expect(shown.addresses.join() || shown.name).toBe(expected);
 });
@@ -79,5 +79,7 @@ test.for([
     ...["192.0.2.53", "2001:db8::53", "10.0.1.5", "10.0.2.5", "fd00:2::5", "10.0.1.1"],
     ...["127.0.0.53", "0.0.0.0", "::1", "::ffff:7f00:1", "192.0.2.53:80", "localhost"],
   ];
-  expect(servers.filter((each) => mayAsk(model, askerOf(model, from), each))).toEqual(expected);
+  expect(
+    servers.filter((each) => mayForwardTo(model, identifyDnsClient(model, from), each)),
+  ).toEqual(expected);
 });

@@ -26,7 +26,7 @@ test("nft has no history file, and is replaced with its table after many changes
   await kernel.holdTranslation();
   await kernel.holdTranslation();
   const plan = { ...createCore().plan(), table: ["x".repeat(60_000)] };
-  for (let change = 0; change < 5; change += 1) await kernel.carryOut(plan);
+  for (let change = 0; change < 5; change += 1) await kernel.execute(plan);
   await kernel.holdTranslation();
   await kernel.close();
   const owners = output.match(/^\d+ \/dev\/null$/gm) ?? [];

@@ -3,7 +3,7 @@ import type { HostConfig } from "../../src/core/config.ts";
 import { HostResources } from "../../src/core/host-resources.ts";
 import { NetworkModel } from "../../src/core/model.ts";
 import { planOf } from "../../src/core/plan.ts";
-import type { Plan } from "../../src/core/plan.ts";
+import type { CommandPlan } from "../../src/core/plan.ts";
 import { finish } from "../../src/core/steps.ts";
 import type { NetworkChange } from "../../src/index.ts";
 
@@ -20,12 +20,12 @@ export const config: HostConfig = {
 export function createCore(): {
   readonly model: NetworkModel;
   readonly wanted: HostResources;
-  readonly apply: (change: NetworkChange) => Plan;
-  readonly plan: () => Plan;
+  readonly apply: (change: NetworkChange) => CommandPlan;
+  readonly plan: () => CommandPlan;
 } {
   const model = new NetworkModel();
   const wanted = new HostResources(config, model, () => []);
-  const plan = (): Plan =>
+  const plan = (): CommandPlan =>
     finish(
       planOf(withLosses(finish(wanted.resources.takeChanges()), wanted.resources), config.table),
     );

@@ -1,4 +1,4 @@
-import type { Plan } from "../../src/core/plan.ts";
+import type { CommandPlan } from "../../src/core/plan.ts";
 
 /**
  * Carries plans out on a table of texts, as strictly as the kernel: nothing can be added twice, removed when it is not there,
@@ -7,7 +7,7 @@ import type { Plan } from "../../src/core/plan.ts";
 export class NaiveKernel {
   readonly facts = new Map<string, string>();
 
-  carryOut(plan: Plan): void {
+  carryOut(plan: CommandPlan): void {
     for (const line of plan.links) this.#ip(line);
     for (const line of plan.paths) this.#bridge(line);
     for (const [path, value] of plan.settings) {

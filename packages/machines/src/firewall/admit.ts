@@ -1,18 +1,18 @@
 // The part of `machine add` and `machine rm` that concerns firewalls.
 import type { Client, NodeJson } from "@waggle/client";
 import { messageOf } from "@waggle/client/internal";
-import type { Login } from "../install/login.ts";
+import type { RemoteShell } from "../install/remote-shell.ts";
 import type { Session } from "../session.ts";
 import { type Addresses, portOf, resolveAddress } from "../swarm/addresses.ts";
 import { isReadyAt } from "../swarm/roles.ts";
 import { findSources, isAddress, listPeers, otherSources, recordPeer } from "./peers.ts";
-import { changeFirewall, readFirewalls } from "./programs.ts";
+import { changeFirewall, readFirewalls } from "./commands.ts";
 import { portsOf } from "./rules.ts";
 import { firewallsIn, SwarmFirewalls } from "./swarm-firewalls.ts";
 
 /** A machine that joins a swarm, or is in it already. */
-export interface Entrant {
-  readonly login: Login;
+export interface AdmissionRequest {
+  readonly login: RemoteShell;
   /** The node id. Empty before it joins. */
   readonly nodeId: string;
   /** The address that the node reports for itself. */
@@ -31,7 +31,7 @@ export interface Entrant {
  * @param enter - Gets a function to call when another node has moved.
  */
 export async function admit(
-  { login, nodeId, nodeAddress, addresses, advertiseAddr, listenAddr, openPorts }: Entrant,
+  { login, nodeId, nodeAddress, addresses, advertiseAddr, listenAddr, openPorts }: AdmissionRequest,
   { manager, session }: { readonly manager: Client; readonly session: Session },
   enter: (reopen: () => Promise<void>) => Promise<NodeJson>,
 ): Promise<NodeJson> {
@@ -39,7 +39,7 @@ export async function admit(
   const { DataPathPort: tunnelPort } = await manager.swarm.inspect();
   const firewalls = new SwarmFirewalls(session, tunnelPort, openPorts);
   const given = advertiseAddr ?? listenAddr;
-  const chosen = given && (await resolveAddress(given, login.survey));
+  const chosen = given && (await resolveAddress(given, login.facts));
   const port = portOf(listenAddr ?? "") ?? portOf(advertiseAddr ?? "");
   const candidates = [chosen, addresses.inner, addresses.outer].filter(isAddress);
   const admitted = new Set<string>();
@@ -72,19 +72,19 @@ export async function admit(
     throw error;
   });
   const sources = otherSources(candidates, node, await manager.nodes.list());
-  await recordPeer(manager, node, { firewalls: firewallsIn(login.survey), sources });
+  await recordPeer(manager, node, { firewalls: firewallsIn(login.facts), sources });
   await settle(node.ID);
   return node;
 }
 
 /** Removes the swarm's firewall rules for addresses that belong to none of its nodes. */
-export async function shutOutOthers(manager: Client, session: Session): Promise<void> {
+export async function removeStaleRules(manager: Client, session: Session): Promise<void> {
   const firewalls = new SwarmFirewalls(session, (await manager.swarm.inspect()).DataPathPort);
   await firewalls.close(await firewalls.compare(await listPeers(manager)));
 }
 
 /** Removes all rules of Waggle from a machine. */
-export async function removeRules(login: Login, session: Session): Promise<void> {
+export async function removeRules(login: RemoteShell, session: Session): Promise<void> {
   try {
     for (const firewall of login.isRoot ? await readFirewalls(login) : [])
       await changeFirewall({ login, firewall, action: "remove", entries: firewall.own }, session);

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import type { Client, NodeJson } from "@waggle/client";
 import { isPublicAddress } from "@waggle/client/internal";
-import type { Login } from "../install/login.ts";
+import type { RemoteShell } from "../install/remote-shell.ts";
 import { lookUp } from "../swarm/addresses.ts";
 import { isManager, isReady } from "../swarm/roles.ts";
 import { type Ports, portsOf } from "./rules.ts";
@@ -47,7 +47,7 @@ export function hasFirewall({ Spec }: NodeJson): boolean {
 }
 
 /** The addresses that the machine's kernel chooses for packets to the managers. */
-export async function findSources(login: Login, peers: readonly Peer[]): Promise<string[]> {
+export async function findSources(login: RemoteShell, peers: readonly Peer[]): Promise<string[]> {
   const managers = peers.filter(({ node }) => node !== undefined && isManager(node));
   const targets = managers.flatMap(({ addresses }) => addresses).join(" ");
   if (targets === "") return [];

@@ -1,8 +1,8 @@
 import type { SwarmInfoJson } from "@waggle/client";
 import { waitFor } from "@waggle/client/internal";
 import type { Ssh } from "@waggle/client/internal/machines";
-import { Login } from "../install/login.ts";
-import { surveyMachine } from "../install/survey.ts";
+import { RemoteShell } from "../install/remote-shell.ts";
+import { gatherFacts } from "../install/machine-facts.ts";
 import { NODE_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { DEFAULT_PORT, portOf } from "../swarm/addresses.ts";
@@ -30,18 +30,18 @@ export async function reconnectManagers(
   const ask = async (ssh: Ssh) => ({
     ssh,
     ...(await swarmAt(ssh)),
-    survey: await surveyMachine(ssh, signal),
+    survey: await gatherFacts(ssh, signal),
   });
   const answers = await Promise.all(managers.map((ssh) => ask(ssh).catch(() => [])));
   const machines = new Map<string, Machine>();
-  for (const { ssh, survey, NodeID: id, NodeAddr: address } of answers.flat()) {
+  for (const { ssh, survey: facts, NodeID: id, NodeAddr: address } of answers.flat()) {
     const manager = known?.find(({ NodeID }) => NodeID === id);
     if (manager === undefined) continue;
     machines.set(id, {
       node: undefined,
       addresses: [address].filter(isAddress),
       ports: { node: Number(portOf(manager.Addr) ?? DEFAULT_PORT), routes: [], users: [] },
-      ...(firewallsIn(survey).length > 0 && { login: await Login.open(ssh, survey, session) }),
+      ...(firewallsIn(facts).length > 0 && { login: await RemoteShell.open(ssh, facts, session) }),
     });
   }
   // Only a leader reports the port. The rest of `machine add` adds the rules for another one.

@@ -20,7 +20,7 @@ export interface Rule {
   readonly source?: string;
 }
 
-export interface Needs {
+export interface FirewallRequirements {
   readonly rules: readonly Rule[];
   /** The UDP port of overlay networks. Their packets pass the firewall again when they leave WireGuard. */
   readonly tunnelPort: number;
@@ -36,7 +36,7 @@ export interface Firewall {
   readonly own: readonly string[];
   /** Whether the entry exists, whether Waggle or the user added it. */
   has(entry: string): boolean;
-  entriesFor(needs: Needs): string[];
+  entriesFor(needs: FirewallRequirements): string[];
   commandsTo(action: "add" | "remove", entries: readonly string[]): string[];
 }
 
@@ -64,7 +64,11 @@ export function portsOf(node: NodeJson | undefined): Ports {
  *
  * @param peers - The IP addresses of the other nodes.
  */
-export function needsOf(ports: Ports, peers: readonly string[], tunnelPort: number): Needs {
+export function requirementsOf(
+  ports: Ports,
+  peers: readonly string[],
+  tunnelPort: number,
+): FirewallRequirements {
   const sorted = (...numbers: number[]): number[] =>
     [...new Set(numbers)].filter((port) => port > 0).sort((a, b) => a - b);
   const rules: Rule[] = [

@@ -2,10 +2,10 @@ import { quote } from "@waggle/client/internal";
 import { MachineFailure } from "@waggle/client/internal/machines";
 import type { Session } from "../session.ts";
 import type { SetupRequest, SetupResult, WantedAddresses } from "../setup-messages.ts";
-import type { Login } from "./login.ts";
-import { newestNode, NodeSupply, stagedNodeOf } from "./node-supply.ts";
+import type { RemoteShell } from "./remote-shell.ts";
+import { newestNode, NodeJsProvisioner, stagedNodeOf } from "./nodejs-provisioner.ts";
 import { seLinuxFailure } from "./selinux.ts";
-import { markedValues } from "./survey.ts";
+import { markedValues } from "./machine-facts.ts";
 
 /** The files of `swarm-node`. */
 export interface Release {
@@ -49,10 +49,10 @@ type Request = Omit<SetupRequest, "user" | "node">;
 export class Installer {
   readonly #session: Session;
   readonly #release: Release;
-  readonly #nodes: NodeSupply;
+  readonly #nodes: NodeJsProvisioner;
   readonly #wanted: WantedAddresses;
   /** The Node.js path of each machine that was set up. Its facts were gathered before that. */
-  readonly #provided = new WeakMap<Login, string>();
+  readonly #provided = new WeakMap<RemoteShell, string>();
 
   constructor(
     session: Session,
@@ -61,7 +61,7 @@ export class Installer {
     this.#session = session;
     this.#release = release;
     this.#wanted = { advertiseAddr, listenAddr };
-    this.#nodes = new NodeSupply(session, nodeArchive);
+    this.#nodes = new NodeJsProvisioner(session, nodeArchive);
   }
 
   /**
@@ -69,13 +69,16 @@ export class Installer {
    *
    * @param prepare - Runs once the machine is known to have Node.js.
    */
-  async install(login: Login, prepare: () => Request | Promise<Request>): Promise<SetupResult> {
-    const { ssh, survey, prefix } = login;
+  async install(
+    login: RemoteShell,
+    prepare: () => Request | Promise<Request>,
+  ): Promise<SetupResult> {
+    const { ssh, facts, prefix } = login;
     const node = this.#provided.get(login) ?? (await this.#nodes.provide(login));
     try {
       const request: SetupRequest = {
         ...(await prepare()),
-        user: survey.user,
+        user: facts.user,
         node,
         wanted: this.#wanted,
       };
@@ -84,7 +87,7 @@ export class Installer {
       );
       const result = (await this.#call(login, node, "setup", request)) as SetupResult;
       this.#provided.set(login, result.node);
-      if (login.isRoot && !survey.groups.includes(result.gid ?? 0)) await ssh.logOut();
+      if (login.isRoot && !facts.groups.includes(result.gid ?? 0)) await ssh.logOut();
       return result;
     } catch (error) {
       if (node === stagedNodeOf(login))
@@ -94,14 +97,19 @@ export class Installer {
   }
 
   /** Removes the node and all its files. Resolves to messages for the user. */
-  async uninstall(login: Login): Promise<readonly string[]> {
+  async uninstall(login: RemoteShell): Promise<readonly string[]> {
     this.#session.say(`Uninstalling Waggle on ${login.ssh.address.destination}.`);
     const node = newestNode(login)?.path ?? (await this.#nodes.provide(login));
     return (await this.#call(login, node, "uninstall", {})) as string[];
   }
 
   /** Runs a hidden command of this release on the machine. */
-  async #call(login: Login, node: string, command: string, request: object): Promise<unknown> {
+  async #call(
+    login: RemoteShell,
+    node: string,
+    command: string,
+    request: object,
+  ): Promise<unknown> {
     const run = (args: readonly string[], input: string | Uint8Array): Promise<string> =>
       login.run(`exec ${[node, ...args].map(quote).join(" ")}`, [input]);
     const folder = `${login.prefix}/lib/waggle/releases/${this.#release.name}`;

@@ -6,7 +6,7 @@ import { MachineError } from "../errors.ts";
 import { NODE_BYTES_MAX } from "../limits.ts";
 
 /** The `node` binary from a Node.js archive. */
-export interface NodeProgram {
+export interface NodeJsBinary {
   readonly version: string;
   readonly architecture: string;
   /** Compressed with gzip. */
@@ -16,7 +16,7 @@ export interface NodeProgram {
 const PROGRAM = /^(?:\.\/)?node-v(\d+\.\d+\.\d+)-linux-(\w+)[^/]*\/bin\/node$/;
 
 /** Extracts the binary from an official Node.js archive. @throws if it is another kind of file, or damaged. */
-export async function readNodeArchive(archive: Uint8Array): Promise<NodeProgram> {
+export async function readNodeArchive(archive: Uint8Array): Promise<NodeJsBinary> {
   const entries = extract();
   entries.end(await promisify(gunzip)(archive, { maxOutputLength: NODE_BYTES_MAX }));
   for await (const entry of entries) {

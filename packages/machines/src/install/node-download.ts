@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
-import { messageOf, variable, writeWhole } from "@waggle/client/internal";
+import { messageOf, readEnvVariable, writeFileAtomically } from "@waggle/client/internal";
 import { MachineError } from "../errors.ts";
-import { DOWNLOAD_SILENCE_MS, NODE_BYTES_MAX } from "../limits.ts";
+import { DOWNLOAD_IDLE_TIMEOUT_MS, NODE_BYTES_MAX } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 
 export type Architecture = "x64" | "arm64";
@@ -32,7 +32,7 @@ export function nodeUrl(
   architecture: Architecture,
   { env }: Pick<Io, "env">,
 ): string {
-  const mirror = (variable(env, "NODEJS_ORG_MIRROR") ?? "https://nodejs.org/dist").replace(
+  const mirror = (readEnvVariable(env, "NODEJS_ORG_MIRROR") ?? "https://nodejs.org/dist").replace(
     /\/+$/,
     "",
   );
@@ -50,7 +50,8 @@ export async function downloadNode(
   io: Io,
 ): Promise<Buffer> {
   const cache =
-    variable(io.env, "XDG_CACHE_HOME") ?? join(variable(io.env, "HOME") ?? homedir(), ".cache");
+    readEnvVariable(io.env, "XDG_CACHE_HOME") ??
+    join(readEnvVariable(io.env, "HOME") ?? homedir(), ".cache");
   const file = join(cache, "waggle", `node-linux-${architecture}.tar.gz`);
   const kept = await readFile(file).catch(() => undefined);
   if (kept !== undefined && sha256Of(kept) === sha256[architecture]) return kept;
@@ -69,7 +70,7 @@ export async function downloadNode(
     );
   // Without a cache, the next command downloads it again.
   await mkdir(dirname(file), { recursive: true })
-    .then(() => writeWhole(file, (partial) => writeFile(partial, archive)))
+    .then(() => writeFileAtomically(file, (partial) => writeFile(partial, archive)))
     .catch(() => undefined);
   return archive;
 }
@@ -79,9 +80,9 @@ async function download(url: string, io: Io): Promise<Buffer> {
   const timer = setTimeout(
     () =>
       silent.abort(
-        new MachineError("no-node-program", `no data for ${DOWNLOAD_SILENCE_MS / 1_000} s`),
+        new MachineError("no-node-program", `no data for ${DOWNLOAD_IDLE_TIMEOUT_MS / 1_000} s`),
       ),
-    DOWNLOAD_SILENCE_MS,
+    DOWNLOAD_IDLE_TIMEOUT_MS,
   );
   let length = 0;
   const read = async (): Promise<Buffer> => {

@@ -1,6 +1,6 @@
 // How each distribution installs the programs that a node needs.
 import { PACKAGE_LOCK_WAIT_MS } from "../limits.ts";
-import type { Survey } from "./survey.ts";
+import type { MachineFacts } from "./machine-facts.ts";
 
 export interface PackageManager {
   /** The command that refreshes the package lists. It fails if any one source does, so the installation is attempted regardless. */
@@ -39,7 +39,7 @@ const DOCKER_OF_DNF = new Map([
 export function packageManagerOf({
   programs,
   distribution = "",
-}: Pick<Survey, "programs" | "distribution">): PackageManager | undefined {
+}: Pick<MachineFacts, "programs" | "distribution">): PackageManager | undefined {
   if (programs.includes("apt-get")) return APT;
   if (!programs.includes("dnf")) return programs.includes("apk") ? APK : undefined;
   return {

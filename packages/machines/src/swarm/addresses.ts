@@ -2,7 +2,7 @@ import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
 import { isPublicAddress } from "@waggle/client/internal";
 import type { Ssh } from "@waggle/client/internal/machines";
-import type { Survey } from "../install/survey.ts";
+import type { MachineFacts } from "../install/machine-facts.ts";
 
 /** The port of a node. */
 export const DEFAULT_PORT = "2377";
@@ -15,10 +15,10 @@ export interface Addresses {
   readonly outer: string | undefined;
 }
 
-export async function findAddresses(ssh: Ssh, survey: Survey): Promise<Addresses> {
+export async function findAddresses(ssh: Ssh, facts: MachineFacts): Promise<Addresses> {
   const usable = (ip = ""): string | undefined =>
     isIPv4(ip) && !ip.startsWith("127.") ? ip : undefined;
-  const inner = usable(survey.address);
+  const inner = usable(facts.address);
   const dialed = usable(await lookUp(await ssh.hostName()));
   return { inner, outer: dialed === inner ? undefined : dialed };
 }
@@ -39,7 +39,7 @@ export function joinAddresses(
 }
 
 /** The IP address that a value of `--advertise-addr` stands for, as far as this machine can tell. */
-export async function resolveAddress(given: string, { interfaces }: Survey): Promise<string> {
+export async function resolveAddress(given: string, { interfaces }: MachineFacts): Promise<string> {
   const host = hostOf(given);
   return interfaces.find(({ name }) => name === host)?.address ?? (await lookUp(host)) ?? host;
 }

@@ -1,7 +1,7 @@
 import type { Client, NodeJson } from "@waggle/client";
 
 /** Describes each cluster of a stack that has a member on the node, and lacks another one. */
-export async function findWeakClusters(
+export async function findDegradedClusters(
   client: Pick<Client, "nodes">,
   node: NodeJson,
 ): Promise<string[]> {

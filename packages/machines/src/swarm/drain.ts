@@ -10,7 +10,7 @@ import { waitFor } from "@waggle/client/internal";
 import { MachineError } from "../errors.ts";
 import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
-import { findWeakClusters } from "./clusters.ts";
+import { findDegradedClusters } from "./clusters.ts";
 import { isStranded, listVolumes, pinnedTo } from "./former-nodes.ts";
 import { nameOf } from "./inventory.ts";
 
@@ -34,7 +34,7 @@ export async function findLosses(client: Client, node: NodeJson): Promise<string
   const volumes = await pinnedTo(client, node);
   if (volumes.length > 0)
     return [
-      ...(await findWeakClusters(client, node)),
+      ...(await findDegradedClusters(client, node)),
       ...volumes.map((volume) => lossOf(volume, node)),
     ];
   const { Problems: problems } = await client.plan({ Action: "drain", Node: node.ID });

@@ -7,7 +7,7 @@ import { nameOf } from "./inventory.ts";
 import { demote, isManager } from "./roles.ts";
 
 /** What identifies a machine. */
-export interface MachineMarks {
+export interface MachineIdentity {
   /** The id of its current node. Empty if that is in no swarm. */
   readonly id: string;
   readonly url: string;
@@ -16,7 +16,7 @@ export interface MachineMarks {
 }
 
 /** Whether the swarm's node was on this machine, before that was reinstalled or left. */
-export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineMarks): boolean {
+export function wasOn(node: NodeJson, { id, url, hostname, addresses }: MachineIdentity): boolean {
   if (node.ID === id) return false;
   const hasAddress = node.Status.Addr !== undefined && addresses.includes(node.Status.Addr);
   return (
@@ -56,7 +56,7 @@ export function isStranded({ Node: node }: PinnedVolumeJson): boolean {
  */
 export async function retireFormerNodes(
   client: Client,
-  machine: MachineMarks,
+  machine: MachineIdentity,
   session: Session,
 ): Promise<PinnedVolumeJson[]> {
   const lost: PinnedVolumeJson[] = [];

@@ -12,7 +12,7 @@ import {
 } from "@waggle/client/internal";
 import { Ssh, SSH_LABEL, sshAddressOf, withMachines } from "@waggle/client/internal/machines";
 import { MachineError } from "../errors.ts";
-import { MACHINES_AT_ONCE } from "../limits.ts";
+import { CONCURRENT_MACHINES_MAX } from "../limits.ts";
 import type { Session } from "../session.ts";
 
 /** A node, and its machine. */
@@ -59,8 +59,8 @@ export async function findMembers(
   given: readonly SshAddress[] = [],
 ): Promise<Member[]> {
   const { machines } = contextOfSession(session);
-  const answers = new Map<string, Promise<Answer>>();
-  const ask = (address: SshAddress): Promise<Answer> => {
+  const answers = new Map<string, Promise<ProbeResult>>();
+  const ask = (address: SshAddress): Promise<ProbeResult> => {
     const answer = answers.get(address.url) ?? identify(address, session);
     answers.set(address.url, answer);
     return answer;
@@ -78,15 +78,15 @@ export async function findMembers(
     );
     return { node, problem: (await Promise.all(reasons)).join(" ") || "it has no address." };
   };
-  const members = await mapLimited(nodes, MACHINES_AT_ONCE, find);
+  const members = await mapLimited(nodes, CONCURRENT_MACHINES_MAX, find);
   session.signal.throwIfAborted();
   return members;
 }
 
 /** The result of probing an SSH address. */
-type Answer = Omit<Member, "node"> & { readonly id?: string };
+type ProbeResult = Omit<Member, "node"> & { readonly id?: string };
 
-function identify(address: SshAddress, { env, signal }: Session): Promise<Answer> {
+function identify(address: SshAddress, { env, signal }: Session): Promise<ProbeResult> {
   const ssh = new Ssh(address, env, "never");
   return withMachines([ssh], signal, async (client) => {
     const { Version, GoVersion, Components } = await client.version();

@@ -1,7 +1,7 @@
 import type { Client, NodeJson } from "@waggle/client";
 import { quote } from "@waggle/client/internal";
 import { MachineError } from "../errors.ts";
-import type { Login } from "../install/login.ts";
+import type { RemoteShell } from "../install/remote-shell.ts";
 import { CHECKED_PATHS_MAX, CONNECT_TIMEOUT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { nameOf } from "./inventory.ts";
@@ -48,7 +48,7 @@ const CONNECT = `require("net").connect(process.argv[2], process.argv[1], () => 
 
 /** Whether the machine can open a TCP connection. */
 export function canConnect(
-  login: Login,
+  login: RemoteShell,
   node: string,
   host: string,
   port: string,

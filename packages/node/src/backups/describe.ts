@@ -1,7 +1,7 @@
 import type { RestoreJson } from "@waggle/client";
 import type { RestoreSwarmOptions } from "./options.ts";
 import type { VolumeOutcome } from "./outcomes.ts";
-import type { Restored } from "./restore.ts";
+import type { SwarmRestoreResult } from "./restore.ts";
 
 /** Formatting options. `ago` formats a timestamp as an age. */
 type Options = Pick<RestoreSwarmOptions, "dryRun" | "withoutNodes"> & {
@@ -9,7 +9,7 @@ type Options = Pick<RestoreSwarmOptions, "dryRun" | "withoutNodes"> & {
 };
 
 /** What `swarm-node restore` prints. */
-export function describeRestore(restored: Restored, options: Options): string {
+export function describeRestore(restored: SwarmRestoreResult, options: Options): string {
   const state =
     restored.NodeID === undefined
       ? "The swarm of this backup runs already, so it keeps its current state.\n"

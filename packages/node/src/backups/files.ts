@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { codeOf, NodeError } from "../base/errors.ts";
-import { formatUnlockKey } from "../base/identity/lock.ts";
+import { formatUnlockKey } from "../base/identity/autolock.ts";
 import { type BackupHeader, checkBackup } from "../membership/backup/backup-file.ts";
 
 const KEY_BYTES = 32;

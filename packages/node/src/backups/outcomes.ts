@@ -1,6 +1,12 @@
 import type { PinnedVolumeJson } from "@waggle/client";
 import { pathOfPin } from "@waggle/swarm-state/internal";
-import { type Choice, choicesOf, copyText, doubtAboutNodes, nameOf } from "./choices.ts";
+import {
+  type RestoreChoice,
+  choicesOf,
+  copyText,
+  nodeReportProblem,
+  nameOf,
+} from "./restore-choices.ts";
 
 /** What a restore has done with a volume. */
 export interface VolumeOutcome {
@@ -13,7 +19,7 @@ export interface VolumeOutcome {
   readonly State: "restored" | "intact" | "kept" | "waiting" | "missing" | "unused";
   readonly Detail: string;
   /** The user's options. Only set for a waiting volume. */
-  readonly Choices?: readonly Choice[] | undefined;
+  readonly Choices?: readonly RestoreChoice[] | undefined;
 }
 
 export type Outcome = Omit<VolumeOutcome, "Name">;
@@ -32,9 +38,9 @@ export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
   const { Name: name, Node: node, Copies: copies = [], Blocked: isBlocked } = volume;
   const newer = copies.filter(({ MayBeNewer }) => MayBeNewer === true);
   if (isBlocked === true) {
-    const doubt = doubtAboutNodes(newer, volume.SilentNodes);
-    if (doubt !== undefined || !lacksData(volume)) {
-      const detail = doubt ?? volume.Failure ?? "the managers have not confirmed its data yet";
+    const problem = nodeReportProblem(newer, volume.SilentNodes);
+    if (problem !== undefined || !lacksData(volume)) {
+      const detail = problem ?? volume.Failure ?? "the managers have not confirmed its data yet";
       return { State: "waiting", Detail: detail, Choices: choicesOf(volume) };
     }
   }

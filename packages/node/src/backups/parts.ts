@@ -1,12 +1,12 @@
-import { Sections } from "../membership/backup/backup-blobs.ts";
+import { SectionReader } from "../membership/backup/backup-blobs.ts";
 import { damaged } from "../membership/backup/frames.ts";
 
 /** The decrypted parts of a backup, in the order of the file. Several readers consume it in sequence, so none may close it. */
-export type Parts = AsyncGenerator<Buffer, void>;
+export type BackupParts = AsyncGenerator<Buffer, void>;
 
 /** Lets `use` read `source` without closing it. An error of the source says more than the broken upload that it causes. */
 export async function feed<T>(
-  source: Parts,
+  source: BackupParts,
   use: (data: AsyncIterable<Buffer>) => Promise<T>,
 ): Promise<T> {
   let sourceError: unknown;
@@ -23,7 +23,7 @@ export async function feed<T>(
 }
 
 /** Reads the remaining parts, and drops them. */
-export async function skip(parts: Parts): Promise<void> {
+export async function skip(parts: BackupParts): Promise<void> {
   for (;;) {
     const { done } = await parts.next();
     if (done === true) return;
@@ -31,9 +31,11 @@ export async function skip(parts: Parts): Promise<void> {
 }
 
 /** Yields each volume of a backup. It skips what the caller has not read of an archive, and so checks the whole file. */
-export async function* volumesIn(parts: Parts): AsyncGenerator<{ name: string; archive: Parts }> {
-  const sections = new Sections(parts);
-  async function* readArchive(): Parts {
+export async function* volumesIn(
+  parts: BackupParts,
+): AsyncGenerator<{ name: string; archive: BackupParts }> {
+  const sections = new SectionReader(parts);
+  async function* readArchive(): BackupParts {
     yield* sections.next();
     if (!sections.hasNext) throw damaged("it ends too early");
   }

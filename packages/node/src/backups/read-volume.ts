@@ -1,8 +1,8 @@
 import { NodeError } from "../base/errors.ts";
-import { parseUnlockKey } from "../base/identity/lock.ts";
+import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { openBackup } from "../membership/backup/backup-file.ts";
 import { damaged } from "../membership/backup/frames.ts";
-import { type Parts, skip, volumesIn } from "./parts.ts";
+import { type BackupParts, skip, volumesIn } from "./parts.ts";
 import { stateParts } from "./restore-state.ts";
 
 /** One volume of a backup file. */
@@ -49,7 +49,7 @@ export async function readVolumeOfBackup(
 }
 
 /** Holds the last part of the archive back until the rest of the file is read, because the checksum is at its end. */
-async function* endingAfterCheck(archive: Parts, file: Parts): Parts {
+async function* endingAfterCheck(archive: BackupParts, file: BackupParts): BackupParts {
   try {
     let heldBack: Buffer | undefined;
     for await (const part of archive) {

@@ -1,14 +1,14 @@
 import type { Client, NodeSpecJson, RestoreJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
-import { parseUnlockKey } from "../base/identity/lock.ts";
+import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { type BackupHeader, sealBackup } from "../membership/backup/backup-file.ts";
 import { VOLUMES } from "./layout.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
-import { feed, type Parts } from "./parts.ts";
+import { feed, type BackupParts } from "./parts.ts";
 
 /** Yields the parts that come before the volumes. The caller has read the first one already. */
-export async function* stateParts(first: Buffer, rest: Parts): Parts {
+export async function* stateParts(first: Buffer, rest: BackupParts): BackupParts {
   yield first;
   for (;;) {
     const { value: part } = await rest.next();
@@ -25,7 +25,7 @@ export async function* stateParts(first: Buffer, rest: Parts): Parts {
 export async function restoreState(
   client: Client,
   { swarmId, ...header }: BackupHeader,
-  state: Parts,
+  state: BackupParts,
   options: RestoreSwarmOptions,
 ): Promise<RestoreJson> {
   const { key, listenAddr, availability, withoutNodes, dryRun, signal, timeoutMs } = options;

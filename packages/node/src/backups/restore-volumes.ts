@@ -2,14 +2,14 @@ import type { Client, PinnedVolumeJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { BackupHeader } from "../membership/backup/backup-file.ts";
-import { askNodes } from "./ask-nodes.ts";
+import { pollVolumeCopies } from "./poll-volumes.ts";
 import {
   choicesOf,
   copyText,
-  doubtAboutNodes,
+  nodeReportProblem,
   foundStandbyOf,
   newerThanBackup,
-} from "./choices.ts";
+} from "./restore-choices.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 import {
   lacksData,
@@ -18,7 +18,7 @@ import {
   outcomeWithoutBackup,
   type VolumeOutcome,
 } from "./outcomes.ts";
-import { feed, type Parts, volumesIn } from "./parts.ts";
+import { feed, type BackupParts, volumesIn } from "./parts.ts";
 
 /** What the steps of one restore share. */
 export interface VolumeRestore extends RestoreSwarmOptions {
@@ -31,12 +31,12 @@ export interface VolumeRestore extends RestoreSwarmOptions {
 /** Reads the rest of a backup, and imports each volume that lacks its data. */
 export async function restoreVolumes(
   restore: VolumeRestore,
-  parts: Parts,
+  parts: BackupParts,
 ): Promise<VolumeOutcome[]> {
   const outcomes: VolumeOutcome[] = [];
   const unsaved = new Map<string, PinnedVolumeJson>();
   try {
-    const asked = restore.isInSwarm ? await askNodes(restore.client, restore) : [];
+    const asked = restore.isInSwarm ? await pollVolumeCopies(restore.client, restore) : [];
     for (const volume of asked) unsaved.set(volume.Name, volume);
     for await (const saved of volumesIn(parts)) {
       const { name } = saved;
@@ -55,7 +55,7 @@ export async function restoreVolumes(
 async function restoreVolume(
   restore: VolumeRestore,
   asked: PinnedVolumeJson | undefined,
-  { name, archive }: { readonly name: string; readonly archive: Parts },
+  { name, archive }: { readonly name: string; readonly archive: BackupParts },
 ): Promise<Outcome> {
   const { header, isInSwarm, dryRun = false, force = false } = restore;
   if (!isInSwarm) return { State: "intact", Detail: "in the backup" };
@@ -71,9 +71,13 @@ async function restoreVolume(
     const outcome = outcomeWithoutBackup(volume);
     return dryRun && outcome.State === "kept" ? { ...outcome, State: "intact" } : outcome;
   }
-  const doubt = force ? undefined : doubtOf(volume, header);
-  if (doubt !== undefined)
-    return { State: "waiting", Detail: doubt, Choices: choicesOf(volume, header.createdAtMs) };
+  const staleReason = force ? undefined : whyBackupMayBeStale(volume, header);
+  if (staleReason !== undefined)
+    return {
+      State: "waiting",
+      Detail: staleReason,
+      Choices: choicesOf(volume, header.createdAtMs),
+    };
   if (dryRun) return { State: "intact", Detail: "would be restored" };
   return importVolume(restore, volume, archive);
 }
@@ -96,7 +100,7 @@ async function inspectAfterImport(
 async function importVolume(
   restore: VolumeRestore,
   volume: PinnedVolumeJson,
-  archive: Parts,
+  archive: BackupParts,
 ): Promise<Outcome> {
   const { client, header, force = false, signal, say } = restore;
   const { Name: name } = volume;
@@ -104,7 +108,7 @@ async function importVolume(
   say(`${name}: restoring`);
   const node = restore.node ?? (await client.info()).Swarm.NodeID;
   /** An upload can take hours, so complete it only if the volume still lacks its data. */
-  async function* upload(): Parts {
+  async function* upload(): BackupParts {
     yield* archive;
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
   }
@@ -128,9 +132,12 @@ async function importVolume(
 }
 
 /** Why the backup may not be the right source for a volume that lacks its data. */
-function doubtOf(volume: PinnedVolumeJson, { createdAtMs }: BackupHeader): string | undefined {
+function whyBackupMayBeStale(
+  volume: PinnedVolumeJson,
+  { createdAtMs }: BackupHeader,
+): string | undefined {
   const { Name: name, AwaitsBackup: awaited, Blocked: isBlocked, Standby: standby } = volume;
-  const ofNodes = doubtAboutNodes(newerThanBackup(volume, createdAtMs), volume.SilentNodes);
+  const ofNodes = nodeReportProblem(newerThanBackup(volume, createdAtMs), volume.SilentNodes);
   if (ofNodes !== undefined) return ofNodes;
   const found = standby?.Copy ?? foundStandbyOf(volume);
   if (found !== undefined)

@@ -1,8 +1,8 @@
 import type { Client, RestoreJson } from "@waggle/client";
-import { parseUnlockKey } from "../base/identity/lock.ts";
+import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { openBackup } from "../membership/backup/backup-file.ts";
 import { damaged } from "../membership/backup/frames.ts";
-import { askNodes } from "./ask-nodes.ts";
+import { pollVolumeCopies } from "./poll-volumes.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 import { outcomesOfOthers, type VolumeOutcome } from "./outcomes.ts";
 import { skip } from "./parts.ts";
@@ -10,7 +10,7 @@ import { restoreState, stateParts } from "./restore-state.ts";
 import { restoreVolumes } from "./restore-volumes.ts";
 
 /** The result of a restore. The fields of the state are absent if the swarm ran already. `Volumes` is absent if neither the backup nor the swarm has volumes. */
-export type Restored = (RestoreJson | { readonly NodeID?: undefined }) & {
+export type SwarmRestoreResult = (RestoreJson | { readonly NodeID?: undefined }) & {
   readonly Volumes?: readonly VolumeOutcome[];
 };
 
@@ -22,7 +22,7 @@ export async function restoreSwarm(
   client: Client,
   file: AsyncIterable<Uint8Array>,
   options: RestoreSwarmOptions,
-): Promise<Restored> {
+): Promise<SwarmRestoreResult> {
   const { dryRun = false } = options;
   const { header, parts } = await openBackup(file, parseUnlockKey(options.key));
   try {
@@ -33,13 +33,13 @@ export async function restoreSwarm(
 
     const { Cluster: cluster } = (await client.info()).Swarm;
     const swarmRunsAlready = cluster !== undefined && cluster.ID === header.swarmId;
-    let restored: Restored = {};
+    let restored: SwarmRestoreResult = {};
     if (swarmRunsAlready && !dryRun) await skip(state);
     else restored = await restoreState(client, header, state, options);
 
     // Only a backup with volumes names its swarm.
     if (header.swarmId === undefined) {
-      const outcomes = dryRun ? [] : outcomesOfOthers(await askNodes(client, options));
+      const outcomes = dryRun ? [] : outcomesOfOthers(await pollVolumeCopies(client, options));
       return outcomes.length === 0 ? restored : { ...restored, Volumes: outcomes };
     }
     const isInSwarm = swarmRunsAlready || !dryRun;

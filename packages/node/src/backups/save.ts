@@ -1,9 +1,9 @@
 import type { Client, ExportNoteJson, PinnedVolumeJson } from "@waggle/client";
 import { pathOfPin, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf, NodeError } from "../base/errors.ts";
-import { parseUnlockKey } from "../base/identity/lock.ts";
-import { Sections } from "../membership/backup/backup-blobs.ts";
-import { openBackup, type Part, sealBackup } from "../membership/backup/backup-file.ts";
+import { parseUnlockKey } from "../base/identity/autolock.ts";
+import { SectionReader } from "../membership/backup/backup-blobs.ts";
+import { openBackup, type BackupPart, sealBackup } from "../membership/backup/backup-file.ts";
 import { isUnknownRoute } from "./export.ts";
 import { groupsOf } from "./groups.ts";
 import { EMPTY, plainParts, VOLUMES } from "./layout.ts";
@@ -39,8 +39,8 @@ export async function* backUpAll(
   const state = client.swarm.backup({ key: options.key, withLayers: true, signal });
   const { header, parts: stateParts } = await openBackup(state, key);
   const stored = (data: AsyncIterable<Uint8Array>) => (encryptData ? data : plainParts(data));
-  async function* parts(): AsyncGenerator<Part> {
-    const sections = new Sections(stateParts);
+  async function* parts(): AsyncGenerator<BackupPart> {
+    const sections = new SectionReader(stateParts);
     yield* sections.next();
     while (sections.hasNext) {
       const blob = sections.next();
@@ -51,12 +51,13 @@ export async function* backUpAll(
     // This list is later than the state, so it has all its volumes.
     const volumes = await client.volumes.list({ all: true, signal });
     for (const names of groupsToSave(volumes, options))
-      for await (const { name, archive } of archivesOf(client, names, options)) {
+      for await (const { name, archive } of exportArchives(client, names, options)) {
         yield Buffer.from(name);
         yield* stored(archive);
         yield EMPTY;
       }
-    for (const line of await gapsOf(client, volumes, options)) say(`Not in the backup: ${line}`);
+    for (const line of await findOmissions(client, volumes, options))
+      say(`Not in the backup: ${line}`);
     yield EMPTY;
   }
   yield* sealBackup({ ...header, swarmId }, key, parts());
@@ -83,7 +84,7 @@ function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedV
 }
 
 /** Yields the volumes' archives. Each must be consumed before the next. */
-async function* archivesOf(
+async function* exportArchives(
   { volumes }: Client,
   names: readonly string[],
   { maxPauseMs, signal, say, asIs: accepted = [] }: BackUpAllOptions,
@@ -125,7 +126,7 @@ async function* archivesOf(
   }
 }
 
-async function gapsOf(
+async function findOmissions(
   client: Client,
   volumes: readonly PinnedVolumeJson[],
   { exclude = [], signal }: BackUpAllOptions,

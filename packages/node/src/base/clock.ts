@@ -28,7 +28,7 @@ export function queueClock(clock: Clock): Pick<Clock, "now" | "setTimer"> {
 }
 
 /** Yields to the event loop. */
-export function nextTurn(clock: Clock): Promise<void> {
+export function yieldToEventLoop(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve));
 }
 

@@ -5,7 +5,7 @@ import { oneAtATime, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
 import { NodeError } from "../base/errors.ts";
 import { engineSocketOf } from "../base/setup.ts";
-import { askForDisks } from "../protocols/data/calls.ts";
+import { fetchDiskReport } from "../protocols/data/calls.ts";
 import { dialNode } from "../peer/network/dial.ts";
 import { LOG_SEARCH_DIAL_GAP_MS } from "../protocols/limits.ts";
 import { readTaskLogs, unlessAbsent } from "../protocols/logs/client.ts";
@@ -51,7 +51,7 @@ export function createEnginePorts(context: NodeContext, state: NodeState): Engin
       return connectVolumes(networkOf(state), node, signal);
     },
     usage: (node, request) => usage.measure(networkOf(state), node, request),
-    disks: (node) => askForDisks(networkOf(state), node),
+    disks: (node) => fetchDiskReport(networkOf(state), node),
     routeTraffic: async (node, routes) => {
       const ids = routes.map(({ Host, Path }) => Host + Path);
       return (await usage.countRequests(networkOf(state), node, ids)).map(routeCountsOf);

@@ -9,9 +9,9 @@ import type {
 } from "@waggle/engine-api";
 import { authorityFingerprint, formatJoinToken, swarmFingerprint } from "@waggle/swarm-identity";
 import { NodeError } from "../base/errors.ts";
-import { resumeUnlessCopy } from "../membership/refused-copy.ts";
+import { resumeUnlessDuplicate } from "../membership/duplicate-node.ts";
 import { unlockIdentity } from "../base/identity/identity-file.ts";
-import { formatUnlockKey, LOCKED, parseUnlockKey } from "../base/identity/lock.ts";
+import { formatUnlockKey, LOCKED, parseUnlockKey } from "../base/identity/autolock.ts";
 import type { RunningManager } from "../manager/manager.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import { renewAddresses } from "../peer/network/member-addresses.ts";
@@ -59,7 +59,7 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     unlockKey: () => unlockKey(state),
     unlock: (key) => state.exclusively(() => unlock(context, state, key)),
     backup: async (key, options) =>
-      (await context.platform.load(import("../membership/backup/make-backup.ts"))).makeBackup(
+      (await context.platform.load(import("../membership/backup/create-backup.ts"))).createBackup(
         state.member,
         key,
         options?.withLayers,
@@ -115,7 +115,7 @@ async function unlockKey(state: NodeState): Promise<string> {
 
 async function unlock(context: NodeContext, state: NodeState, key: string): Promise<void> {
   if (state.locked === undefined) return;
-  await resumeUnlessCopy(context, state, unlockIdentity(state.locked, parseUnlockKey(key)));
+  await resumeUnlessDuplicate(context, state, unlockIdentity(state.locked, parseUnlockKey(key)));
   state.locked = undefined;
 }
 

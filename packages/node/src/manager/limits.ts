@@ -2,10 +2,10 @@
 export const GOSSIP_SEEDS_MAX = 16;
 
 /** How long a running manager applies entries before yielding to the event loop. */
-export const APPLY_TURN_MS = 5;
+export const APPLY_SLICE_MS = 5;
 
 /** Time for the other managers to say how far their logs go, before a recovery from a lost quorum. */
-export const LOG_POSITION_ANSWER_MS = 3_000;
+export const LOG_POSITION_TIMEOUT_MS = 3_000;
 
 /** Bytes of a segment of the Raft log. A manager needs this much free space to start. */
 export const LOG_SEGMENT_BYTES = 4 * 1024 * 1024;

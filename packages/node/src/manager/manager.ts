@@ -32,20 +32,20 @@ import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { hasOtherHolder } from "../protocols/holder/calls.ts";
 import { type Identity, type ManagerKeys, toBase64 } from "../base/identity/identity.ts";
 import {
-  APPLY_TURN_MS,
+  APPLY_SLICE_MS,
   GOSSIP_SEEDS_MAX,
   LOG_MEMORY_BYTES,
   LOG_TRAILING_BYTES,
   SNAPSHOT_INTERVAL_BYTES,
 } from "./limits.ts";
-import { nextTime } from "./next-time.ts";
+import { nextTime } from "./cron.ts";
 import type { Logger } from "../base/logger.ts";
-import type { Registry } from "../base/registry.ts";
+import type { MetricsRegistry } from "../base/metrics-registry.ts";
 import { type ManagerMonitor, prepareMonitor } from "./monitoring/manager-monitor.ts";
 import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { findLaterLog, type LogPosition, logPosition } from "./raft/log-position.ts";
-import { createLogRoom } from "./raft/log-room.ts";
+import { createLogSpaceGuard } from "./raft/log-space-guard.ts";
 import { ManagerDialer } from "./raft/manager-dialer.ts";
 import { type LogKeys, openLog } from "./raft/open-log.ts";
 import { createStoreStateMachine } from "./raft/state-machine.ts";
@@ -149,7 +149,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     onChange: options.onManagersChanged,
   });
   const dialer = new ManagerDialer({ network, gossip, peers });
-  const { storage, room } = await openStorage(options, () => raft.transferLeadership());
+  const { storage, room: spaceGuard } = await openStorage(options, () => raft.transferLeadership());
   const dialForCalls = (raftId: number) => dialer.dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
   const prepared = prepareMonitor({ nodeId, store, peers, gossip, platform, dial: dialForCalls });
@@ -168,7 +168,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     raft,
     peers,
     channels,
-    admitWrite: () => room.check(),
+    admitWrite: () => spaceGuard.check(),
     onPlannerRun,
   });
   const monitor = prepared.start(raft, manager);
@@ -236,11 +236,14 @@ function settingsOf(
 async function openStorage(
   { dataDirectory, identity, logKeys, platform: { disk }, logger }: StartManagerOptions,
   handOver: () => Promise<unknown>,
-): Promise<{ readonly storage: FileRaftStore; readonly room: ReturnType<typeof createLogRoom> }> {
+): Promise<{
+  readonly storage: FileRaftStore;
+  readonly room: ReturnType<typeof createLogSpaceGuard>;
+}> {
   const directory = join(dataDirectory, logFolderOf(identity.manager));
-  const room = createLogRoom(disk, directory);
+  const spaceGuard = createLogSpaceGuard(disk, directory);
   const onDiskFull = (): void => {
-    room.reportFull();
+    spaceGuard.reportFull();
     logger.warn(
       "the disk has insufficient space for the next part of the Raft log; changes are refused",
     );
@@ -253,13 +256,13 @@ async function openStorage(
     witnessFile,
     mustExist: hadLog(identity),
   });
-  return { storage, room };
+  return { storage, room: spaceGuard };
 }
 
 interface RaftParts {
   readonly store: SwarmStore;
   readonly storage: FileRaftStore;
-  readonly metrics: Registry;
+  readonly metrics: MetricsRegistry;
   readonly dialer: ManagerDialer;
 }
 
@@ -273,7 +276,7 @@ async function startRaft(
   const memoryBytes = platform.machine.usableMemoryBytes?.() ?? Infinity;
   const logShare = Math.min(1, memoryBytes / LOG_MEMORY_BYTES);
   // The manager's own log is applied immediately, so that nothing reads an older state than before the restart.
-  let applyTurnMs = Infinity;
+  let applySliceMs = Infinity;
   const raft = await createRaftNode({
     id,
     formerIds: formerRaftIds.map(toRaftNodeId),
@@ -285,7 +288,7 @@ async function startRaft(
     },
     storage,
     transport: { dial: (peer, protocol) => dialer.dial(peer, protocol as ProtocolName) },
-    stateMachine: createStoreStateMachine(store, clock, () => applyTurnMs),
+    stateMachine: createStoreStateMachine(store, clock, () => applySliceMs),
     snapshots: {
       intervalEntries: () => clusterSpec(store).raftSnapshotIntervalEntries,
       trailingEntries: () => clusterSpec(store).raftTrailingEntries,
@@ -297,7 +300,7 @@ async function startRaft(
     logger,
   });
   raft.subscribe((event) => {
-    if (event.type === "role" && event.leader !== undefined) applyTurnMs = APPLY_TURN_MS;
+    if (event.type === "role" && event.leader !== undefined) applySliceMs = APPLY_SLICE_MS;
     if (event.type === "disk-stalled") onDiskStalled(true);
     if (event.type === "disk-recovered") onDiskStalled(false);
   });

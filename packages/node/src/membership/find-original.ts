@@ -4,7 +4,7 @@ import type { NodeContext } from "../base/context.ts";
 import { messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { clientOf, overNewConnection } from "../peer/rpc/client.ts";
-import { HOLDER_ANSWER_MS, HOLDER_CHECK_MS } from "../protocols/holder/limits.ts";
+import { HOLDER_RESPONSE_TIMEOUT_MS, HOLDER_CHECK_MS } from "../protocols/holder/limits.ts";
 import { type NodeNetwork, openNodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
 import { HOLDER_CALLS, identify } from "../protocols/holder/calls.ts";
@@ -43,7 +43,7 @@ function ask(
   done: AbortSignal,
 ): Promise<string | null>[] {
   const { nodeId, advertiseAddress, managers } = identity;
-  const signal = timeoutSignal(network.clock, HOLDER_ANSWER_MS);
+  const signal = timeoutSignal(network.clock, HOLDER_RESPONSE_TIMEOUT_MS);
   const own = { nodeId, address: parseAddress(advertiseAddress) };
   const direct = identify(network, own, { runId: "" }, signal).then((runId) =>
     runId === undefined ? Promise.reject(new Error("no answer")) : advertiseAddress,

@@ -10,7 +10,7 @@ import { witnessOf } from "../member-files.ts";
  * - `disk`: its log cannot be read or written now. It tries again.
  * - `other`: it failed for a reason that another attempt would meet again.
  */
-export interface Outage {
+export interface ManagerOutage {
   readonly kind: "lost-log" | "disk" | "other";
   readonly reason: string;
 }
@@ -30,7 +30,7 @@ export function managerProblem(conditions: Pick<Conditions, "all">): string {
 }
 
 /** Classifies an error of the log or of the Raft member, also by its causes. */
-export function outageOf(error: unknown): Outage {
+export function outageOf(error: unknown): ManagerOutage {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (LOST_LOG_CODES.includes(codeOf(cause))) {
       // The advice in Raft's own message is for programmers.
@@ -44,7 +44,7 @@ export function outageOf(error: unknown): Outage {
 
 /** Tells users what happened, and what is safe to do. */
 export function describeOutage(
-  { kind, reason }: Outage,
+  { kind, reason }: ManagerOutage,
   identity: Identity,
   dataDirectory: string,
 ): string {

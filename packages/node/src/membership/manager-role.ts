@@ -4,7 +4,7 @@ import type { EndReason } from "@waggle/swarm-manager";
 import { STATE_VERSION } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Platform } from "../base/platform.ts";
-import { askAnyManager } from "../peer/rpc/ask-managers.ts";
+import { callAnyManager } from "../peer/rpc/call-managers.ts";
 import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
@@ -18,7 +18,7 @@ import { MANAGER_RETRY_MS, ROLE_RETRY_MS } from "./limits.ts";
 import type { NewSwarm, RunningManager, StartManagerOptions } from "../manager/manager.ts";
 import type { NodeContext } from "../base/context.ts";
 import { BLOB_FOLDER, deleteLogs } from "../member-files.ts";
-import { describeOutage, LOG_STALLED, type Outage, outageOf } from "./manager-outage.ts";
+import { describeOutage, LOG_STALLED, type ManagerOutage, outageOf } from "./manager-outage.ts";
 
 const AS_MEMBER: NewSwarm = { isFirst: false, availability: "active" };
 
@@ -41,7 +41,7 @@ export class ManagerRole {
   dashboard: Dashboard | undefined;
   users: UserAccess | undefined;
   readonly #options: ManagerRoleOptions;
-  #outage: Outage | undefined;
+  #outage: ManagerOutage | undefined;
   /** After a lost log: ends the requests to remove this node's member from the Raft group. */
   #retiring: AbortController | undefined;
   /** The response to these requests. */
@@ -147,7 +147,7 @@ export class ManagerRole {
     return ownPeer(identity.current, context.platform.clock.now())?.role;
   }
 
-  #setOutage(outage: Outage | undefined): void {
+  #setOutage(outage: ManagerOutage | undefined): void {
     const { context, identity } = this.#options;
     this.#outage = outage;
     this.#retiring?.abort();
@@ -162,7 +162,7 @@ export class ManagerRole {
   }
 
   /** Takes the next step to end an outage. */
-  async #repair({ kind }: Outage): Promise<void> {
+  async #repair({ kind }: ManagerOutage): Promise<void> {
     if (this.manager !== undefined) await this.#stopManager();
     else if (kind === "disk") await this.start(AS_MEMBER);
     if (this.#outage?.kind !== "lost-log") return;
@@ -181,7 +181,7 @@ export class ManagerRole {
     const { signal } = this.#retiring;
     while (!signal.aborted) {
       try {
-        const answer = await askAnyManager(otherManagers(), (other) =>
+        const answer = await callAnyManager(otherManagers(), (other) =>
           other["retire-member"](null),
         );
         signal.throwIfAborted();
@@ -281,7 +281,7 @@ export class ManagerRole {
     const { identity, otherManagers } = this.#options;
     let keys: Identity["manager"] = identity.current.manager;
     if (keys === undefined) {
-      const { trust, managers } = await askAnyManager(otherManagers(), async (other) => {
+      const { trust, managers } = await callAnyManager(otherManagers(), async (other) => {
         const answer = await other.refresh({});
         // The group has a member for this node that no longer exists. It was added again from a log that had its removal.
         return answer.trust.isRaftMember ? other["retire-member"](null) : answer;
@@ -302,7 +302,7 @@ export class ManagerRole {
       address: identity.current.advertiseAddress,
       stateVersion: STATE_VERSION,
     };
-    const answer = await askAnyManager(otherManagers(), (other) =>
+    const answer = await callAnyManager(otherManagers(), (other) =>
       other["complete-promotion"](promotion),
     );
     identity.adoptTrust(answer.trust);

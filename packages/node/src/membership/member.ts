@@ -6,7 +6,7 @@ import { parseAddress } from "@waggle/transport";
 import { NodeAttachments } from "../protocols/attachments/node-attachments.ts";
 import { createArtifactSource } from "../protocols/blobs/fetch.ts";
 import { type AuthorityClient, remoteManagers } from "../protocols/certificates/calls.ts";
-import { CertificateKeeper } from "../protocols/certificates/keeper.ts";
+import { CertificateRenewer } from "../protocols/certificates/renewer.ts";
 import { logUpgrade } from "../protocols/certificates/log-upgrade.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { UserAccess } from "../manager/users/user-access.ts";
@@ -24,7 +24,7 @@ import type { NewSwarm, RunningManager } from "../manager/manager.ts";
 import type { NodeNetworks } from "../task-networks/overlay/node-networks.ts";
 import { TaskTraffic } from "../task-networks/task-traffic.ts";
 import { agentMetrics } from "../worker/agent-metrics.ts";
-import type { Family } from "../base/registry.ts";
+import type { MetricFamily } from "../base/metrics-registry.ts";
 import { relayMetrics } from "../task-networks/relay-metrics.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { secretsOnDisk, startAgent } from "../worker/worker.ts";
@@ -66,7 +66,7 @@ export class Member {
   readonly #context: NodeContext;
   readonly #options: StartMemberOptions;
   readonly #identity: IdentityStore;
-  readonly #keeper: CertificateKeeper;
+  readonly #keeper: CertificateRenewer;
   readonly #peers: PeerAddresses;
   readonly #stopped = new AbortController();
   #keeping: Promise<void> | undefined;
@@ -77,7 +77,7 @@ export class Member {
   #gossip: GossipNetwork | undefined;
   #knownPeers: KnownPeers | undefined;
   #traffic: TaskTraffic | undefined;
-  #agentMetrics: readonly Family[] = [];
+  #agentMetrics: readonly MetricFamily[] = [];
   /** Why the managers refuse this node permanently. */
   #removal: string | undefined;
   #isRestartRecorded = false;
@@ -102,7 +102,7 @@ export class Member {
       nodes: () => this.manager?.knownNodes() ?? [],
       announcedBy: (nodeId) => this.#gossip?.addressOf(nodeId),
     });
-    this.#keeper = new CertificateKeeper({
+    this.#keeper = new CertificateRenewer({
       identity: this.#identity,
       local: () => this.#ownManager(),
       remote: () => this.#otherManagers(),
@@ -226,7 +226,7 @@ export class Member {
   }
 
   /** The metrics of all parts that run now. */
-  async metrics(): Promise<readonly Family[]> {
+  async metrics(): Promise<readonly MetricFamily[]> {
     const { relay, networks } = this.#traffic ?? {};
     const ofRelay = relay === undefined ? [] : await relayMetrics(relay.relay, this.network.clock);
     return [this.#gossip, this.manager?.monitor, this.manager?.artifacts, networks]

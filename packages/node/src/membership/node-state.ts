@@ -7,7 +7,7 @@ import type { Member } from "./member.ts";
  * A node whose identity another process holds. It takes no part in the swarm until it is restarted. It does not take over
  * when the original is offline: that may be only a reboot, and the copy of a manager lacks what the original has acknowledged.
  */
-export interface RefusedCopy {
+export interface DuplicateNode {
   /** The problem, described for users. */
   readonly problem: string;
   stop(): void;
@@ -19,7 +19,7 @@ export interface NodeState {
   /** Present instead of `member` while a manager waits for the unlock key. */
   locked: LockedIdentity | undefined;
   /** Present instead of `member` if another process runs with the identity in the data directory. */
-  copy?: RefusedCopy | undefined;
+  copy?: DuplicateNode | undefined;
   /** A problem, described for users. Empty if there is none. */
   error: string;
   /** Runs a change of membership that a user requested. @throws NodeError `unavailable` during another such change. */

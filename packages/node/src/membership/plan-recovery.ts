@@ -7,10 +7,10 @@ import type { RunningManager } from "../manager/manager.ts";
 import type { Member } from "./member.ts";
 
 /** A member whose manager can continue alone. */
-export type Survivor = Member & { readonly manager: RunningManager };
+export type SurvivingManager = Member & { readonly manager: RunningManager };
 
 /** @throws NodeError `not-member`, `not-manager` if this node does not have the state of a swarm. */
-export function requireSurvivor(member: Member | undefined): Survivor {
+export function requireSurvivor(member: Member | undefined): SurvivingManager {
   if (member === undefined) {
     throw new NodeError(
       "not-member",
@@ -32,7 +32,7 @@ export function requireSurvivor(member: Member | undefined): Survivor {
         " manager.",
     );
   }
-  return member as Survivor;
+  return member as SurvivingManager;
 }
 
 /**
@@ -42,7 +42,7 @@ export function requireSurvivor(member: Member | undefined): Survivor {
  * @throws NodeError `already-member`
  */
 export async function assertQuorumLost(
-  { manager }: Survivor,
+  { manager }: SurvivingManager,
   { isMoving }: { readonly isMoving: boolean },
 ): Promise<void> {
   const elsewhere = manager.findQuorum();
@@ -72,7 +72,10 @@ export async function assertQuorumLost(
 }
 
 /** Plans a recovery from the state that is known to be committed. */
-export function planRecovery({ identity, manager }: Survivor): Omit<SwarmRecovery, "backup"> {
+export function planRecovery({
+  identity,
+  manager,
+}: SurvivingManager): Omit<SwarmRecovery, "backup"> {
   const view = manager.store.view();
   const removed = otherManagers(view, identity.nodeId);
   const { term, index, unconfirmed } = manager.log();

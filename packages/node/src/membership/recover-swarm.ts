@@ -10,7 +10,7 @@ import { rebuildLog } from "../manager/raft/rebuild-log.ts";
 import type { MemberAddresses } from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import { deleteLogs, logFolderOf } from "../member-files.ts";
-import type { Survivor } from "./plan-recovery.ts";
+import type { SurvivingManager } from "./plan-recovery.ts";
 import { replaceMember } from "./restart-member.ts";
 
 /**
@@ -22,7 +22,10 @@ import { replaceMember } from "./restart-member.ts";
 export async function recoverSwarm(
   context: NodeContext,
   state: NodeState,
-  { survivor, addresses }: { readonly survivor: Survivor; readonly addresses: MemberAddresses },
+  {
+    survivor,
+    addresses,
+  }: { readonly survivor: SurvivingManager; readonly addresses: MemberAddresses },
 ): Promise<string> {
   const { dataDirectory, logger } = context;
   const { disk } = context.platform;

@@ -8,4 +8,4 @@ export const METRICS_REQUEST_TIMEOUT_MS = 5_000;
 export const METRICS_IDLE_TIMEOUT_MS = 30_000;
 
 /** How long metrics are written before yielding to the event loop. */
-export const METRICS_TURN_MS = 5;
+export const METRICS_SLICE_MS = 5;

@@ -1,20 +1,20 @@
 import { contentOf } from "../protocols/certificates/own-certificate.ts";
-import { METRICS_ANSWER_MS } from "../task-networks/limits.ts";
+import { METRICS_COLLECT_TIMEOUT_MS } from "../task-networks/limits.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
-import { counter, type Family, gauge, seconds } from "../base/registry.ts";
+import { counter, type MetricFamily, gauge, seconds } from "../base/metrics-registry.ts";
 import { createSpaceMeter } from "../system/disk-space.ts";
 
 type Context = Pick<NodeContext, "hostname" | "program" | "dataDirectory">;
 
 /** Returns a function that lists the metrics of the node and of all parts that it runs at that time. */
-export function nodeMetrics(context: Context, state: NodeState): () => Promise<Family[]> {
+export function nodeMetrics(context: Context, state: NodeState): () => Promise<MetricFamily[]> {
   const disk = diskMetrics(context.dataDirectory);
   const own = [...membershipMetrics(context, state), ...processMetrics()];
   return async () => [...own, ...(await disk()), ...((await state.member?.metrics()) ?? [])];
 }
 
-function membershipMetrics({ hostname, program }: Context, state: NodeState): Family[] {
+function membershipMetrics({ hostname, program }: Context, state: NodeState): MetricFamily[] {
   const certificate = () => {
     const credentials = state.member?.identity.credentials;
     return credentials && contentOf(credentials);
@@ -43,7 +43,7 @@ function membershipMetrics({ hostname, program }: Context, state: NodeState): Fa
   ];
 }
 
-function processMetrics(): Family[] {
+function processMetrics(): MetricFamily[] {
   return [
     gauge("process_start_time_seconds", "Start of the process", () =>
       seconds(performance.timeOrigin),
@@ -62,8 +62,8 @@ function processMetrics(): Family[] {
 }
 
 /** Creates a collector of disk metrics. A hung disk yields no values. */
-function diskMetrics(directory: string): () => Promise<Family[]> {
-  const measure = createSpaceMeter(METRICS_ANSWER_MS);
+function diskMetrics(directory: string): () => Promise<MetricFamily[]> {
+  const measure = createSpaceMeter(METRICS_COLLECT_TIMEOUT_MS);
   return async () => {
     const disk = await measure([directory]);
     return [

@@ -7,34 +7,34 @@ import { endpoints } from "@waggle/client/internal/endpoints";
 import { formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import type { Family, Sample } from "../base/registry.ts";
+import type { MetricFamily, MetricSample } from "../base/metrics-registry.ts";
 import { resolveListenAddress } from "../peer/network/typed-address.ts";
 import { thisHost } from "../system/this-host.ts";
 import {
   METRICS_CONNECTIONS_MAX,
   METRICS_IDLE_TIMEOUT_MS,
   METRICS_REQUEST_TIMEOUT_MS,
-  METRICS_TURN_MS,
+  METRICS_SLICE_MS,
 } from "./limits.ts";
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** Prometheus' text format, in pieces. Yields to the event loop after each: a swarm can have many thousand services. */
-async function* writeMetrics(families: Iterable<Family>): AsyncGenerator<string> {
+async function* writeMetrics(families: Iterable<MetricFamily>): AsyncGenerator<string> {
   let piece = "";
-  let endsAtMs = performance.now() + METRICS_TURN_MS;
+  let endsAtMs = performance.now() + METRICS_SLICE_MS;
   for (const line of linesOf(families)) {
     piece += line;
     if (performance.now() < endsAtMs) continue;
     yield piece;
     await nextTurn();
     piece = "";
-    endsAtMs = performance.now() + METRICS_TURN_MS;
+    endsAtMs = performance.now() + METRICS_SLICE_MS;
   }
   yield piece;
 }
 
-function* linesOf(families: Iterable<Family>): Generator<string> {
+function* linesOf(families: Iterable<MetricFamily>): Generator<string> {
   for (const family of families) {
     // Dashboards for any program expect the standard names of `process_…`.
     const name = family.name.startsWith("process_") ? family.name : `waggle_${family.name}`;
@@ -43,7 +43,7 @@ function* linesOf(families: Iterable<Family>): Generator<string> {
   }
 }
 
-function lineOf(name: string, { suffix = "", labels = {}, value }: Sample): string {
+function lineOf(name: string, { suffix = "", labels = {}, value }: MetricSample): string {
   const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
   return `${name}${suffix}${pairs.length === 0 ? "" : `{${pairs.join(",")}}`} ${value}\n`;
 }
@@ -57,7 +57,7 @@ const DEFAULT_PORT = 9377;
 export interface MetricsServerOptions {
   /** As typed by the user. */
   readonly address: string;
-  readonly families: () => Promise<Iterable<Family>>;
+  readonly families: () => Promise<Iterable<MetricFamily>>;
   readonly logger: Logger;
 }
 

@@ -37,7 +37,7 @@ export const DIAL_TIMEOUT_MS = 3_000;
 export const PAST_LEADERS_MAX = 8;
 
 /** Bytes of one frame from a peer that has not proved yet that it is a member. */
-export const STRANGER_FRAME_BYTES_MAX = 32 * 1024;
+export const UNAUTHENTICATED_FRAME_BYTES_MAX = 32 * 1024;
 
 /** Connections that other nodes have opened to this one: the sessions of 20,000 agents, and some others. */
 export const INCOMING_CONNECTIONS_MAX = 24_000;
@@ -55,10 +55,10 @@ export const LOAD_CACHE_MS = 2_000;
 export const LOAD_CACHE_MS_PER_NODE = 4;
 
 /** Nodes that are asked for their load at the same moment. */
-export const LOAD_QUESTIONS_AT_ONCE = 32;
+export const LOAD_QUERY_BATCH_SIZE = 32;
 
 /** Time for the nodes to respond. Later ones are left out. */
-export const LOAD_ANSWER_MS = 500;
+export const LOAD_QUERY_TIMEOUT_MS = 500;
 
 /** Other nodes whose addresses a node stores, to find the gossip again without managers. */
 export const KNOWN_PEERS_MAX = 8;

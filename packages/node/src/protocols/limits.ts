@@ -2,7 +2,7 @@
 export const JOIN_TIMEOUT_MS = 20_000;
 
 /** Nodes that join through one manager at the same time. Then the oldest one without a valid token is closed, or else the new one. */
-export const JOIN_CONVERSATIONS_MAX = 128;
+export const CONCURRENT_JOINS_MAX = 128;
 
 /** Bytes of one message of the join protocol. */
 export const JOIN_MESSAGE_BYTES_MAX = 1024 * 1024;
@@ -29,7 +29,7 @@ export const LOG_SEARCH_DIAL_MS = 4_000;
 export const LOG_SEARCH_DIAL_GAP_MS = 3;
 
 /** Time after which a node that searches sends what it has found, or a keepalive. */
-export const LOG_SEARCH_SIGN_MS = 500;
+export const LOG_SEARCH_KEEPALIVE_MS = 500;
 
 /** Inactivity timeout after which a search skips a node. */
 export const LOG_SEARCH_SILENCE_MS = 10_000;
@@ -102,13 +102,13 @@ export const DOCTOR_CHAINS_MAX = 8;
 export const JOIN_REDIRECTS_MAX = 5;
 
 /** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
-export const USAGE_ANSWER_MS = 5_000;
+export const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
 
 /** Time between a manager's connections for such reports. Many concurrent handshakes would hold up its other work. */
 export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */
-export const DATA_ANSWER_MS = 300_000;
+export const DATA_RESPONSE_TIMEOUT_MS = 300_000;
 
 /** Time for a node to report its disks. It responds with what it has counted by then. */
 export const DISK_REPORT_MS = 25_000;

@@ -13,7 +13,7 @@ import type { Logger } from "../base/logger.ts";
 import { giveToGroup, provideSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
 const USUAL = "/run/docker.sock";
-const STEADY_PREFIX = join(SHARED_FOLDER, "steady-");
+const PROXY_SOCKET_PREFIX = join(SHARED_FOLDER, "steady-");
 
 /** Where the Engine listens while a node has its usual socket. */
 export const MOVED_ENGINE_SOCKET = "/run/docker-engine.sock";
@@ -59,7 +59,7 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
  * which otherwise stays for containers of `docker run` that have mounted it.
  */
 export async function restoreDockerSocket(socketPath?: string): Promise<void> {
-  const prefix = socketPath === undefined ? STEADY_PREFIX : steadySocketOf(socketPath);
+  const prefix = socketPath === undefined ? PROXY_SOCKET_PREFIX : steadySocketOf(socketPath);
   if (takenBy()?.startsWith(prefix) === true) await giveBack();
   for (const name of await readdir(SHARED_FOLDER).catch(() => [])) {
     const path = join(SHARED_FOLDER, name);
@@ -130,14 +130,14 @@ async function replace(path: string, create: (path: string) => Promise<void>): P
 function takenBy(): string | undefined {
   try {
     const target = resolve(dirname(USUAL), readlinkSync(USUAL));
-    return target.startsWith(STEADY_PREFIX) ? target : undefined;
+    return target.startsWith(PROXY_SOCKET_PREFIX) ? target : undefined;
   } catch {
     return undefined;
   }
 }
 
 function steadySocketOf(socketPath: string): string {
-  return `${STEADY_PREFIX}${shortName(socketPath)}.sock`;
+  return `${PROXY_SOCKET_PREFIX}${shortName(socketPath)}.sock`;
 }
 
 function cannotTake(reason: string, cause?: unknown): NodeError {

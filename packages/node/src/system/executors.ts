@@ -5,7 +5,7 @@ import { createProcessExecutor } from "@waggle/swarm-agent/process";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { ExecutorPort } from "../base/platform.ts";
 import { engineSocketOf } from "../base/setup.ts";
-import { oomScoreOfTasks } from "./own-memory.ts";
+import { oomScoreOfTasks } from "./memory-tuning.ts";
 
 /**
  * A placeholder for the Docker executor on a node whose Docker Engine may start later. Until then it supports no task,

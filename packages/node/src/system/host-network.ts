@@ -4,7 +4,7 @@ import { readTcpSockets } from "@waggle/swarm-agent/internal";
 import { type Logger, silentLogger } from "../base/logger.ts";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { removeOverlayNetworks } from "../task-networks/overlay/node-networks.ts";
-import { askTask } from "./ask-task.ts";
+import { askTask } from "./http-probe.ts";
 import { readKernelRoutes, readIpv6KernelRoutes } from "./kernel-routes.ts";
 import { pauseConnections } from "./pause-connections.ts";
 import { LockedPorts } from "./port-claims.ts";

@@ -44,7 +44,7 @@ export const CONNECTIONS_PAUSE_MS_MAX = 5_000;
 export const IPV6_ADDRESS_CHECK_MS = 5_000;
 
 /** Time for the disk and for the relay to report their numbers. After it, a scrape has no values for them. */
-export const METRICS_ANSWER_MS = 2_000;
+export const METRICS_COLLECT_TIMEOUT_MS = 2_000;
 
 /** Bytes of the kernel's routing table that a node reads for its description: about 500 routes. */
 export const ROUTE_TABLE_BYTES_MAX = 65_536;

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import type { HostNetwork } from "@waggle/host-network";
 import type { NetworkUpdate } from "@waggle/swarm-agent";
-import { counter, type Family, gauge, type Sample } from "../base/registry.ts";
+import { counter, type MetricFamily, gauge, type MetricSample } from "../base/metrics-registry.ts";
 
 /** Columns of /proc/net/dev after the name of a device. */
 const COLUMNS = { received: 0, sent: 8 } as const;
 
 /** Metrics of the overlay networks and published ports of this node. */
 export class NetworkMetrics {
-  readonly families: readonly Family[];
+  readonly families: readonly MetricFamily[];
   /** Changes that the kernel or a check refused. */
   failures = 0;
   readonly #host: Pick<HostNetwork, "problems" | "bridgeOf">;
@@ -57,7 +57,7 @@ export class NetworkMetrics {
     }
   }
 
-  #bytes(direction: keyof typeof COLUMNS): Sample[] {
+  #bytes(direction: keyof typeof COLUMNS): MetricSample[] {
     const devices = readDevices();
     // A removed network may still be here when a new one gets its name.
     const byName = new Map([...this.#networks.values()].map(({ id, name }) => [name, id]));

@@ -1,16 +1,22 @@
 import { LATENCY_BOUNDS_MS, type Relay, type RouteStats } from "@waggle/relay";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import type { Clock } from "../base/clock.ts";
-import { METRICS_ANSWER_MS } from "./limits.ts";
-import { counter, type Family, gauge, histogramSamples, type Sample } from "../base/registry.ts";
+import { METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
+import {
+  counter,
+  type MetricFamily,
+  gauge,
+  histogramSamples,
+  type MetricSample,
+} from "../base/metrics-registry.ts";
 import { routeOfId } from "./relay/sites.ts";
 
 /** Collects metrics from the relay's processes. While none runs, counters are omitted, since 0 would look like a reset. */
 export async function relayMetrics(
   relay: Pick<Relay, "stats" | "problems">,
   clock: Clock,
-): Promise<Family[]> {
-  const answer = await orTimeout(clock, METRICS_ANSWER_MS, relay.stats());
+): Promise<MetricFamily[]> {
+  const answer = await orTimeout(clock, METRICS_COLLECT_TIMEOUT_MS, relay.stats());
   const stats = answer === "timeout" || answer.processes === 0 ? undefined : answer;
   return [
     gauge(
@@ -50,7 +56,7 @@ export async function relayMetrics(
 }
 
 /** Requests that match no route have an empty host and path. */
-function routeMetrics(routes: readonly RouteStats[]): Family[] {
+function routeMetrics(routes: readonly RouteStats[]): MetricFamily[] {
   return [
     counter("route_requests_total", "Answered requests, by route and class of status", () =>
       routes.flatMap(({ id, statusCounts }) =>
@@ -83,7 +89,7 @@ function routeMetrics(routes: readonly RouteStats[]): Family[] {
   ];
 }
 
-function latencySamples({ id, latencyCounts, latencySumMs }: RouteStats): Sample[] {
+function latencySamples({ id, latencyCounts, latencySumMs }: RouteStats): MetricSample[] {
   const bounds = LATENCY_BOUNDS_MS.map((boundMs) => boundMs / 1_000);
   return histogramSamples(
     bounds,

@@ -6,8 +6,8 @@ import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { localAddressOf } from "../peer/network/member-addresses.ts";
-import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_ANSWER_MS } from "./limits.ts";
+import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
+import { BALANCER_NOTICE_MS, IPV6_ADDRESS_CHECK_MS, METRICS_COLLECT_TIMEOUT_MS } from "./limits.ts";
 import { type NodeNetworks, openNodeNetworks } from "./overlay/node-networks.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Readiness, type ReadinessOptions } from "./readiness/readiness.ts";
@@ -56,7 +56,7 @@ export class TaskTraffic {
       ...context,
       nodeId,
       address: parseAddress(advertiseAddress).host,
-      localAddress: await localAddressOf(this.#identity.current, context.platform.network),
+      localAddress: await resolveLocalAddress(this.#identity.current, context.platform.network),
       dataPathPort: trust?.dataPathPort,
       storesSecrets,
       isRouted: (task) => this.relay?.routing.isRouted(task) === true,
@@ -97,7 +97,7 @@ export class TaskTraffic {
     if (this.relay === undefined) return;
     this.#isWithdrawn = true;
     this.relay.routing.setLeaving(true);
-    const stats = await orTimeout(clock, METRICS_ANSWER_MS, this.relay.relay.stats());
+    const stats = await orTimeout(clock, METRICS_COLLECT_TIMEOUT_MS, this.relay.relay.stats());
     if (stats !== "timeout" && (stats.healthChecksTotal ?? 0) > 0)
       await sleep(clock, BALANCER_NOTICE_MS);
   }

@@ -3,7 +3,7 @@ import type { CommandStreams, KeptVolume, Task } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 
 /** A simulated task's behaviour, chosen when it starts. */
-export interface Fate {
+export interface TaskBehavior {
   /** When it ends by itself, or never. */
   readonly endsAfterMs: number;
   readonly exitCode: number;
@@ -29,7 +29,7 @@ export interface ProgramEvent {
 }
 
 /** Chooses a task's behaviour at random, except where `SIMULATED_RUN_MS`, `SIMULATED_EXIT_CODE` and `SIMULATED_STOP_MS` fix it. `SIMULATED_START_MS` delays its becoming healthy. */
-export function drawFate(task: Task, random: Random, isTroubled: boolean): Fate {
+export function randomTaskBehavior(task: Task, random: Random, isTroubled: boolean): TaskBehavior {
   const given = (name: string): number | undefined => {
     const entry = task.spec.container.env.find((each) => each.startsWith(`SIMULATED_${name}=`));
     return entry === undefined ? undefined : Number(entry.split("=")[1]);

@@ -72,10 +72,10 @@ export function pointsAfter(last: StoredFiles | undefined, keepMs: number): Stor
 }
 
 /** Evicts the oldest recovery points until the rest are within the limit. */
-export function makeRoom(copy: StoredFiles, room: number, nowMs: number): void {
+export function evictPoints(copy: StoredFiles, pointsMax: number, nowMs: number): void {
   const { earlier = [] } = copy;
-  if (earlier.length <= room) return;
-  copy.earlier = earlier.slice(earlier.length - room);
+  if (earlier.length <= pointsMax) return;
+  copy.earlier = earlier.slice(earlier.length - pointsMax);
   copy.gaveUpAtMs = nowMs;
 }
 

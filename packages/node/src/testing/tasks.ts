@@ -25,9 +25,9 @@ import {
 import { artifactsOf, onAbort, sleep, storedImageDigest } from "@waggle/swarm-state/internal";
 import { messageOf } from "../base/errors.ts";
 import {
-  drawFate,
+  randomTaskBehavior,
   keptVolumesOf,
-  type Fate,
+  type TaskBehavior,
   type MountedVolume,
   type ProgramEvent,
   silentStreams,
@@ -37,7 +37,7 @@ import { SimulatedVolumes } from "./volumes.ts";
 
 interface Process {
   readonly task: Task;
-  readonly fate: Fate;
+  readonly fate: TaskBehavior;
   readonly volumes: readonly MountedVolume[];
   /** `undefined` while it runs. */
   end: { readonly exitCode: number } | "interrupted" | undefined;
@@ -298,7 +298,7 @@ export class SimulatedTasks {
 
   #start(task: Task): void {
     const { random, isTroubled, setTimer, onProgram } = this.#options;
-    const fate = drawFate(task, random, isTroubled());
+    const fate = randomTaskBehavior(task, random, isTroubled());
     const volumes = volumesOf(task);
     const process: Process = { task, fate, volumes, end: undefined, waiting: new Set() };
     this.#processes.set(task.id, process);

@@ -17,7 +17,7 @@ import {
   DAMAGE,
   type Files,
   historyOf,
-  makeRoom,
+  evictPoints,
   pointsAfter,
   pointsOf,
   type StoredFiles,
@@ -72,7 +72,7 @@ export class SimulatedStores {
   /** What this host has last sent to each store. */
   readonly #sent = new Map<string, { files: Files; base: string }>();
   /** The last call for each store. */
-  readonly #turns = new Map<string, number>();
+  readonly #generations = new Map<string, number>();
   /** The reads of points that are in flight. */
   readonly #reads = new Set<PointRequest>();
   readonly #paused = new Set<readonly string[]>();
@@ -127,7 +127,7 @@ export class SimulatedStores {
         progress();
         const copy = this.copies.get(storeId);
         if (copy === undefined) return;
-        makeRoom(copy, this.roomForPoints, this.#now());
+        evictPoints(copy, this.roomForPoints, this.#now());
         for (const point of pointsOf(copy)) point.damage &&= "noticed";
       },
       sendStore: (storeId) => this.#sendStore(host, storeId),
@@ -143,7 +143,7 @@ export class SimulatedStores {
 
   access(host: StoreHost): VolumeCopies {
     const begin = async (storeId: string): Promise<void> => {
-      this.#takeTurn(host, storeId);
+      this.#nextGeneration(host, storeId);
       await host.pause(STEP_MS);
     };
     const baseOf = (copy: StoredFiles | undefined): string =>
@@ -185,10 +185,10 @@ export class SimulatedStores {
   }
 
   /** Ends the earlier calls that change the store. */
-  #takeTurn(host: StoreHost, storeId: string): number {
+  #nextGeneration(host: StoreHost, storeId: string): number {
     host.requireUsable();
     this.#requireUnread(storeId);
-    this.#turns.set(storeId, ++this.#count);
+    this.#generations.set(storeId, ++this.#count);
     return this.#count;
   }
 
@@ -211,7 +211,7 @@ export class SimulatedStores {
     // Points build on the files of the store, so the staging volume needs free disk space for its own.
     const hasOwnFiles = copy.earlier !== undefined && !this.isFull;
     if (!hasOwnFiles) {
-      makeRoom(copy, 0, this.#now());
+      evictPoints(copy, 0, this.#now());
       copy.base = "";
     }
     const content = file.content + (copy.damage === undefined ? "" : DAMAGED_BYTE);
@@ -326,14 +326,14 @@ export class SimulatedStores {
     changes: AsyncIterable<Uint8Array>,
     progress: () => void,
   ): Promise<string> {
-    const turn = this.#takeTurn(host, storeId);
+    const generation = this.#nextGeneration(host, storeId);
     let text = "";
     for await (const data of changes) {
       text += Buffer.from(data).toString();
       progress();
     }
     await host.pause(STEP_MS);
-    if (this.#turns.get(storeId) !== turn)
+    if (this.#generations.get(storeId) !== generation)
       throw new TaskAccessError("unavailable", "a later call has taken the store");
     if (this.isFull)
       throw new TaskAccessError("failed", "its disk is full", { reason: "disk-full" });
@@ -386,7 +386,7 @@ export class SimulatedStores {
       gaveUpAtMs: last?.gaveUpAtMs,
       reported: isTemporary ? undefined : (last?.reported ?? names),
     };
-    makeRoom(copy, this.roomForPoints, this.#now());
+    evictPoints(copy, this.roomForPoints, this.#now());
     this.copies.set(storeId, copy);
     if (last === undefined && !isTemporary) this.#onChange?.();
     return copy;

@@ -1,6 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type {
-  DataAccess,
+  NodeDataAccess,
   ImageRequest,
   NodeVolumes,
   Task,
@@ -9,7 +9,7 @@ import type {
   MoveAttempt,
   VolumeFiles,
 } from "@waggle/swarm-state";
-import { isReportedVolume, stageName } from "@waggle/swarm-state/internal";
+import { isReportedVolume, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { SimulatedStores, type StoreHost } from "./volume-stores.ts";
 
 /** Reading or writing one byte takes this long, so that a test can interrupt a small copy. */
@@ -88,7 +88,7 @@ export class SimulatedVolumes {
   }
 
   /** Measures and deletes volumes. The host has every path, and knows nothing about its files. */
-  data(): DataAccess {
+  data(): NodeDataAccess {
     return {
       measure: (place) => {
         const content = this.contents.get(place);
@@ -164,7 +164,7 @@ export class SimulatedVolumes {
       checksums: (name) => this.#checksums(name, pause),
       discard: async (name, moveId) => {
         await pause(BYTE_MS);
-        if (name === stageName(moveId)) this.#dropStage(moveId);
+        if (name === stagingVolumeName(moveId)) this.#dropStage(moveId);
         if (this.#copies.get(name)?.moveId !== moveId) return;
         this.#requireUnused(name);
         this.contents.delete(name);
@@ -269,7 +269,10 @@ export class SimulatedVolumes {
   }
 
   #contentOf(name: string): string | undefined {
-    return this.contents.get(name) ?? [...this.staged].find(([id]) => stageName(id) === name)?.[1];
+    return (
+      this.contents.get(name) ??
+      [...this.staged].find(([id]) => stagingVolumeName(id) === name)?.[1]
+    );
   }
 
   async *#read(name: string, pause: Pause): AsyncGenerator<Uint8Array> {

@@ -1,10 +1,10 @@
 import type { Agent } from "@waggle/swarm-agent";
-import { byLabel, counter, type Family, gauge } from "../base/registry.ts";
+import { byLabel, counter, type MetricFamily, gauge } from "../base/metrics-registry.ts";
 
 /** Subscribes to the agent. Call it as soon as the agent has started, before it has a session. */
 export function agentMetrics(
   agent: Pick<Agent, "subscribe" | "taskStatuses" | "aloneSinceMs">,
-): Family[] {
+): MetricFamily[] {
   let isConnected = false;
   let sessions = 0;
   let refusals = 0;

@@ -1,4 +1,4 @@
-import type { DiskRoom, NodeCondition, NodeDisk } from "@waggle/swarm-state";
+import type { DiskSpace, NodeCondition, NodeDisk } from "@waggle/swarm-state";
 import {
   SPACE_CHECKS_MISSED_MAX,
   SPACE_COUNTED_BYTES_MAX,
@@ -37,19 +37,21 @@ export class SpaceConditions {
   }
 
   update(disks: readonly NodeDisk[]): NodeCondition[] {
-    const rooms = new Map(disks.map(({ mountPoint, room }) => [mountPoint, room]));
+    const spaceByMount = new Map(
+      disks.map(({ mountPoint, room: diskSpace }) => [mountPoint, diskSpace]),
+    );
     const readOnly = new Set(
       disks.filter((disk) => disk.isReadOnly).map((disk) => disk.mountPoint),
     );
-    for (const name of new Set([...this.#disks.keys(), ...rooms.keys()])) {
+    for (const name of new Set([...this.#disks.keys(), ...spaceByMount.keys()])) {
       const { trouble, missed = 0 } = this.#disks.get(name) ?? {};
-      const room = rooms.get(name);
+      const diskSpace = spaceByMount.get(name);
       if (readOnly.has(name)) this.#disks.set(name, { trouble: READ_ONLY, missed: 0 });
-      else if (room !== undefined)
-        this.#disks.set(name, { trouble: this.#judge(room, trouble), missed: 0 });
+      else if (diskSpace !== undefined)
+        this.#disks.set(name, { trouble: this.#judge(diskSpace, trouble), missed: 0 });
       else if (missed < SPACE_CHECKS_MISSED_MAX)
         this.#disks.set(name, { trouble, missed: missed + 1 });
-      else if (rooms.has(name)) this.#disks.set(name, { trouble: SILENT, missed: 0 });
+      else if (spaceByMount.has(name)) this.#disks.set(name, { trouble: SILENT, missed: 0 });
       else this.#disks.delete(name);
     }
     return [...this.#disks].flatMap(([name, { trouble }]) =>
@@ -57,12 +59,12 @@ export class SpaceConditions {
     );
   }
 
-  #judge(room: DiskRoom, before: Trouble | undefined): Trouble | undefined {
+  #judge(diskSpace: DiskSpace, before: Trouble | undefined): Trouble | undefined {
     const share = this.#percent / 100;
-    const wantedBytes = share * Math.min(room.totalBytes, SPACE_COUNTED_BYTES_MAX);
-    const lacksBytes = (times: number): boolean => room.freeBytes < times * wantedBytes;
+    const wantedBytes = share * Math.min(diskSpace.totalBytes, SPACE_COUNTED_BYTES_MAX);
+    const lacksBytes = (times: number): boolean => diskSpace.freeBytes < times * wantedBytes;
     const lacksInodes = (times: number): boolean =>
-      room.freeInodes < times * share * room.totalInodes;
+      diskSpace.freeInodes < times * share * diskSpace.totalInodes;
     const full = before?.level === "full" ? SPACE_FULL_UNTIL : SPACE_FULL_BELOW;
     const low = before?.level === "low" || before?.level === "full" ? SPACE_LOW_UNTIL : 1;
     const trouble = (level: Trouble["level"], text: string): Trouble => ({
@@ -74,7 +76,7 @@ export class SpaceConditions {
       return trouble("full", "is full: programs that are not root have next to no space left");
     if (lacksInodes(full))
       return trouble("full", "is full: it has next to no inodes left for new files");
-    const isLarge = room.totalBytes > SPACE_COUNTED_BYTES_MAX;
+    const isLarge = diskSpace.totalBytes > SPACE_COUNTED_BYTES_MAX;
     const mark = isLarge ? `${Math.round(wantedBytes / 1e9)} GB` : `${this.#percent}%`;
     if (lacksBytes(low))
       return trouble("low", `is nearly full: its free space has fallen below ${mark}`);

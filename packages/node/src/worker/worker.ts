@@ -18,7 +18,7 @@ import { openDiskMeter, watchSpace } from "./disks.ts";
 import { NodeError } from "../base/errors.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { LOCKED } from "../base/identity/lock.ts";
+import { LOCKED } from "../base/identity/autolock.ts";
 import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../peer/network/dial.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
@@ -27,7 +27,7 @@ import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-r
 import type { NodeContext } from "../base/context.ts";
 import { agentClock } from "../base/ticks.ts";
 import type { ExecutorOptions } from "../base/platform.ts";
-import { localAddressOf } from "../peer/network/member-addresses.ts";
+import { resolveLocalAddress } from "../peer/network/member-addresses.ts";
 import { serveAgent } from "./serve-agent.ts";
 
 type NodeName = Pick<Identity, "nodeId" | "advertiseAddress">;
@@ -106,7 +106,7 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
   serveAgent(agent, options.relay.relay, {
     ...options,
     diskMeter,
-    host: await localAddressOf(identity.current, options.platform.network),
+    host: await resolveLocalAddress(identity.current, options.platform.network),
   });
   agent.subscribe((event) => options.traffic.agentChanged(event));
   agent.subscribe((event) => {
@@ -141,7 +141,7 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     nodeId: node.nodeId,
     address,
     // Autolock encrypts the listen address.
-    localAddress: await localAddressOf(
+    localAddress: await resolveLocalAddress(
       { ...node, listenAddress: "0.0.0.0:0" },
       context.platform.network,
     ),

@@ -54,7 +54,7 @@ async function startShop(webRule = "node.labels.no!=web"): Promise<Scenario> {
 /** Managers load this code on demand, and virtual time must not pass meanwhile. */
 await Promise.all([
   import("../../src/protocols/volumes/client.ts"),
-  import("../../src/membership/backup/make-backup.ts"),
+  import("../../src/membership/backup/create-backup.ts"),
   import("../../src/membership/backup/restore-backup.ts"),
 ]);
 

@@ -4,7 +4,7 @@ import type { Host } from "../../src/base/addresses.ts";
 import {
   type AddressRequest,
   chooseAddresses,
-  localAddressOf,
+  resolveLocalAddress,
   memberAddresses,
 } from "../../src/peer/network/member-addresses.ts";
 import { createFakeHost } from "../support/fake-host.ts";
@@ -146,6 +146,8 @@ it.each([
 ])(
   "a member that listens on %s and advertises %s has its tunnels at %s",
   async (listenAddress, advertiseAddress, local) => {
-    expect(await localAddressOf({ listenAddress, advertiseAddress }, createFakeHost())).toBe(local);
+    expect(await resolveLocalAddress({ listenAddress, advertiseAddress }, createFakeHost())).toBe(
+      local,
+    );
   },
 );

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { successorOf } from "../../src/membership/address/successor.ts";
+import { replacementAddressOf } from "../../src/membership/address/replacement.ts";
 import { observeAddress } from "../../src/peer/network/address-record.ts";
 import { createFakeHost } from "../support/fake-host.ts";
 
@@ -25,7 +25,7 @@ test.each([
   ["a public address", [], machine(["203.0.113.9"]), undefined],
 ])("the successor with %s", (_, others, now, successor) => {
   const record = observeAddress(ADDRESSES, machine([OWN, ...others]))!;
-  expect(successorOf(record, { listenAddress: undefined }, now)).toBe(successor);
+  expect(replacementAddressOf(record, { listenAddress: undefined }, now)).toBe(successor);
 });
 
 test.each([
@@ -34,9 +34,9 @@ test.each([
   ["0.0.0.0:2377", "eth0", "10.0.0.2"],
 ])("the successor with the options %s and %s", (listenAddress, advertiseAddress, successor) => {
   const record = observeAddress(ADDRESSES, machine([OWN]))!;
-  expect(successorOf(record, { listenAddress, advertiseAddress }, machine(["10.0.0.2"]))).toBe(
-    successor,
-  );
+  expect(
+    replacementAddressOf(record, { listenAddress, advertiseAddress }, machine(["10.0.0.2"])),
+  ).toBe(successor);
 });
 
 test("behind NAT, only a listen address is recorded", () => {

@@ -2,7 +2,7 @@ import type { Random } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { ClusterSpec, NodeRole } from "@waggle/swarm-state";
 import { codeOf } from "../../src/base/errors.ts";
-import { formatUnlockKey } from "../../src/base/identity/lock.ts";
+import { formatUnlockKey } from "../../src/base/identity/autolock.ts";
 import {
   DATA_DIRECTORY,
   type SimulatedHost,

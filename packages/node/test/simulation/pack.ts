@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { compressForLink, deltaOf, readIndex } from "@waggle/client/internal/packing";
+import { compressForLink, encodeDelta, readIndex } from "@waggle/client/internal/packing";
 
 /** A packed upload for the bases that have these pieces. It is not compressed, since that would take real time. */
 export async function* pack(
@@ -8,6 +8,6 @@ export async function* pack(
 ): AsyncGenerator<Uint8Array> {
   const index = new Map<string, number>();
   await readIndex(pieces, index);
-  const blocks = deltaOf(Readable.from([bytes]), index);
+  const blocks = encodeDelta(Readable.from([bytes]), index);
   yield* compressForLink(blocks, { qualities: [undefined], now: () => 0 });
 }

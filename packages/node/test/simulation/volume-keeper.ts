@@ -3,7 +3,7 @@ import type { PinnedVolumeJson } from "@waggle/client";
 import type { Random } from "@waggle/simkit";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import type { Node, Volume } from "@waggle/swarm-state";
-import { stageName, unconfirmedSince } from "@waggle/swarm-state/internal";
+import { stagingVolumeName, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { connectVolumes } from "../../src/protocols/volumes/client.ts";
 import type { SimulatedHost, SimulatedSwarm } from "../../src/testing/index.ts";
 import type { DataLedger } from "./data-ledger.ts";
@@ -174,7 +174,7 @@ export class VolumeKeeper {
     const archive = Readable.from([Buffer.from(text)]);
     if (access.files && !(await access.files.obstacle()))
       await access.files.stage(name, archive, options);
-    else await access.write(stageName(uploadId), archive, { ...options, replaces: false });
+    else await access.write(stagingVolumeName(uploadId), archive, { ...options, replaces: false });
     ledger.expectImport(name, uploadId, text);
     await manager.control.moveVolume({ name, nodeId: node.id, replace: true, uploadId });
   }

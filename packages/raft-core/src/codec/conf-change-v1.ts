@@ -4,7 +4,7 @@ import { TYPES, oneOf } from "./change-type.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { WireReader } from "./reader.ts";
 import { idSize, readId, readWide, wireId, writeId } from "./wide-ids.ts";
-import { EMPTY, bytesSize, writeBytes, writeUint } from "./write.ts";
+import { ABSENT, bytesSize, writeBytes, writeUint } from "./write.ts";
 
 const ID = 0x08;
 const TYPE = 0x10;
@@ -48,7 +48,7 @@ export function decodeConfChangeV1(
   let id = 0n;
   let type: ConfChangeSingle["type"] = "add-voter";
   let node = NO_NODE;
-  let context = EMPTY;
+  let context = ABSENT;
   while (reader.at < bytes.byteLength) {
     const tag = reader.varint();
     if (tag === ID) id = readWide(reader);

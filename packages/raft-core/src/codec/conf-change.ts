@@ -5,9 +5,9 @@ import { TYPES, oneOf } from "./change-type.ts";
 import { decodeConfChangeV1 } from "./conf-change-v1.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { LIST_ELEMENTS_MAX } from "./limits.ts";
-import { WireReader, checkRoom } from "./reader.ts";
+import { WireReader, checkListLimit } from "./reader.ts";
 import { idSize, readId, type WideIds, wireId, writeId } from "./wide-ids.ts";
-import { EMPTY, blockSize, bytesSize, writeBytes, writeUint } from "./write.ts";
+import { ABSENT, blockSize, bytesSize, writeBytes, writeUint } from "./write.ts";
 
 const TRANSITION = 0x08;
 const CHANGES = 0x12;
@@ -58,12 +58,12 @@ export function decodeConfChange(bytes: Uint8Array, { ids }: WireFormat = STANDA
   const reader = new WireReader(bytes);
   let transition: ConfChange["transition"] = "auto";
   const changes: ConfChangeSingle[] = [];
-  let context = EMPTY;
+  let context = ABSENT;
   while (reader.at < bytes.byteLength) {
     const tag = reader.varint();
     if (tag === TRANSITION) transition = oneOf(TRANSITIONS, reader.uint(), "transition");
     else if (tag === CHANGES) {
-      checkRoom(changes, LIST_ELEMENTS_MAX);
+      checkListLimit(changes, LIST_ELEMENTS_MAX);
       changes.push(readSingle(reader, ids));
     } else if (tag === CONTEXT) context = reader.data();
     else reader.skip(tag, FIELDS);

@@ -2,7 +2,7 @@ import type { ConfState } from "../entry.ts";
 import type { NodeId } from "../ids.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { LIST_ELEMENTS_MAX } from "./limits.ts";
-import { WireReader, checkRoom } from "./reader.ts";
+import { WireReader, checkListLimit } from "./reader.ts";
 import { idSize, readId, type WideIds, wireId, writeId } from "./wide-ids.ts";
 import { writeUint } from "./write.ts";
 
@@ -106,6 +106,6 @@ function readPacked(list: NodeId[], reader: WireReader, ids: WideIds | undefined
 }
 
 function readInto(list: NodeId[], reader: WireReader, ids: WideIds | undefined): void {
-  checkRoom(list, LIST_ELEMENTS_MAX);
+  checkListLimit(list, LIST_ELEMENTS_MAX);
   list.push(readId(reader, ids));
 }

@@ -7,10 +7,10 @@ import { CodecError } from "./errors.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { ENTRIES_PER_MESSAGE_MAX } from "./limits.ts";
 import { MESSAGE_TYPES, TAG, TRANSFER } from "./message-fields.ts";
-import { WireReader, checkRoom } from "./reader.ts";
+import { WireReader, checkListLimit } from "./reader.ts";
 import { readSnapshot, snapshotDraft, type SnapshotDraft } from "./snapshot.ts";
 import { readId, type WideIds } from "./wide-ids.ts";
-import { EMPTY } from "./write.ts";
+import { ABSENT } from "./write.ts";
 
 /**
  * The highest field number that is checked for its wire type. Later fields (`vote`, `responses`, unknown ones) are
@@ -34,7 +34,7 @@ class Fields {
   snapshot: SnapshotDraft | undefined = undefined;
   reject = false;
   rejectHint = 0 as LogIndex;
-  context: Uint8Array = EMPTY;
+  context: Uint8Array = ABSENT;
   priority = 0;
 }
 
@@ -55,7 +55,7 @@ function readField(reader: WireReader, fields: Fields, ids: WideIds | undefined)
   const tag = reader.varint();
   switch (tag) {
     case TAG.entries:
-      checkRoom(fields.entries, ENTRIES_PER_MESSAGE_MAX);
+      checkListLimit(fields.entries, ENTRIES_PER_MESSAGE_MAX);
       fields.entries.push(readEntry(reader, reader.block()));
       return;
     case TAG.type:

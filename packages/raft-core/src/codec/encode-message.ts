@@ -2,7 +2,7 @@ import type { EntryDraft } from "../entry.ts";
 import type { AppendMessage, Message, VoteMessage } from "../messages.ts";
 import { entriesSize, ENTRY_TAG, kindNumber, writeEntries } from "./entry.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
-import { fullMessageSize, writeFullMessage } from "./full-message.ts";
+import { gogoMessageSize, writeGogoMessage } from "./gogo-message.ts";
 import { MESSAGE_NUMBERS, prioritySize, TAG, TRANSFER, writePriority } from "./message-fields.ts";
 import { snapshotSize, writeSnapshot } from "./snapshot.ts";
 import { idSize, type WideIds, wireId, writeId } from "./wide-ids.ts";
@@ -17,7 +17,7 @@ export function encodeMessage(message: Message, format: WireFormat = STANDARD): 
 
 /** Number of bytes that {@link encodeMessageInto} writes. */
 export function encodedMessageSize(message: Message, format: WireFormat = STANDARD): number {
-  if (format.profile === "gogo") return fullMessageSize(message, format.ids);
+  if (format.profile === "gogo") return gogoMessageSize(message, format.ids);
   const { to, from, term } = message;
   const envelope = 4 + idSize(wireId(to, format.ids)) + idSize(wireId(from, format.ids));
   const termSize = term > 0 ? uintSize(term) : 0;
@@ -37,7 +37,7 @@ export function encodeMessageInto(
   const { ids } = format;
   const end =
     format.profile === "gogo"
-      ? writeFullMessage(target, offset, message, ids)
+      ? writeGogoMessage(target, offset, message, ids)
       : writeBody(target, writeEnvelope(target, offset, message, ids), message, ids);
   if (end > target.byteLength)
     throw new RangeError(`insufficient buffer space for ${end - offset} bytes`);

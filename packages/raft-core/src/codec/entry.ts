@@ -4,7 +4,7 @@ import { CodecError } from "./errors.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { TAG } from "./message-fields.ts";
 import { WireReader } from "./reader.ts";
-import { EMPTY, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
+import { ABSENT, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
 
 /** Tags of raftpb Entry: field number and wire type as encoded. */
 export const ENTRY_TAG = { type: 0x08, term: 0x10, index: 0x18, data: 0x22 } as const;
@@ -80,7 +80,7 @@ export function readEntry(reader: WireReader, end: number): Entry {
   let kind: EntryKind = "normal";
   let term = 0;
   let index = 0;
-  let data: Uint8Array = EMPTY;
+  let data: Uint8Array = ABSENT;
   while (reader.at < end) {
     const tag = reader.varint();
     if (tag === ENTRY_TAG.term) term = reader.uint();

@@ -169,7 +169,7 @@ export class WireReader {
  * Checks that a list can take one more element.
  * @throws CodecError `limit` when the list is full.
  */
-export function checkRoom(list: readonly unknown[], countMax: number): void {
+export function checkListLimit(list: readonly unknown[], countMax: number): void {
   if (list.length >= countMax) throw new CodecError("limit", `more than ${countMax} elements`);
 }
 

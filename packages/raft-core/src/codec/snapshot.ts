@@ -5,7 +5,7 @@ import type { ConfStateDraft } from "./conf-state.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { WireReader } from "./reader.ts";
 import type { WideIds } from "./wide-ids.ts";
-import { EMPTY, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
+import { ABSENT, blockSize, bytesSize, varintSize, writeBytes, writeUint } from "./write.ts";
 
 const DATA = 0x0a;
 const METADATA = 0x12;
@@ -84,7 +84,7 @@ function metadataDraft(): MetadataDraft {
 
 /** An empty draft. */
 export function snapshotDraft(): SnapshotDraft {
-  return { metadata: metadataDraft(), data: EMPTY };
+  return { metadata: metadataDraft(), data: ABSENT };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The largest number that bitwise operators handle as it is: 31 bits. */
-const BITS_MAX = 0x7fff_ffff;
+const INT32_MAX = 0x7fff_ffff;
 const BITS_MAX_BYTES = 5;
-const PAYLOAD = 0x80;
+const CONTINUATION_BIT = 0x80;
 /** Up to this length, copying in a loop is faster than calling `set`. */
 const LOOP_BYTES_MAX = 24;
 
@@ -12,7 +12,7 @@ const LOOP_BYTES_MAX = 24;
 export const PRESENT_EMPTY: Uint8Array = new Uint8Array(0);
 
 /** An absent bytes field. */
-export const EMPTY: Uint8Array = new Uint8Array(0);
+export const ABSENT: Uint8Array = new Uint8Array(0);
 
 /** Size of a number as a varint. */
 export function varintSize(value: number): number {
@@ -24,18 +24,18 @@ export function varintSize(value: number): number {
 
 function largeVarintSize(value: number): number {
   let size = BITS_MAX_BYTES;
-  for (let rest = Math.floor(value / 2 ** 35); rest > 0; rest = Math.floor(rest / PAYLOAD))
+  for (let rest = Math.floor(value / 2 ** 35); rest > 0; rest = Math.floor(rest / CONTINUATION_BIT))
     size += 1;
   return size;
 }
 
 /** Writes a number as a varint; returns the offset after it. */
 export function writeVarint(target: Uint8Array, offset: number, value: number): number {
-  if (value > BITS_MAX) return writeLargeVarint(target, offset, value);
+  if (value > INT32_MAX) return writeLargeVarint(target, offset, value);
   let at = offset;
   let rest = value;
-  while (rest >= PAYLOAD) {
-    target[at++] = (rest & 0x7f) | PAYLOAD;
+  while (rest >= CONTINUATION_BIT) {
+    target[at++] = (rest & 0x7f) | CONTINUATION_BIT;
     rest >>>= 7;
   }
   target[at++] = rest;
@@ -45,9 +45,9 @@ export function writeVarint(target: Uint8Array, offset: number, value: number): 
 function writeLargeVarint(target: Uint8Array, offset: number, value: number): number {
   let at = offset;
   let rest = value;
-  while (rest >= PAYLOAD) {
-    target[at++] = (rest % PAYLOAD) + PAYLOAD;
-    rest = Math.floor(rest / PAYLOAD);
+  while (rest >= CONTINUATION_BIT) {
+    target[at++] = (rest % CONTINUATION_BIT) + CONTINUATION_BIT;
+    rest = Math.floor(rest / CONTINUATION_BIT);
   }
   target[at++] = rest;
   return at;

@@ -13,7 +13,7 @@ import { broadcastAppend } from "./replicate.ts";
 import type { CoreState } from "./state.ts";
 
 /** Why a proposal was refused. */
-export interface Refusal {
+export interface ProposalRejection {
   readonly details: RaftErrorDetails;
   readonly why: string;
 }
@@ -75,7 +75,7 @@ type LeaderDropReason = Extract<
 function proposalRefusal(
   state: CoreState,
   bytes: number,
-): (Refusal & { readonly details: { readonly code: LeaderDropReason } }) | undefined {
+): (ProposalRejection & { readonly details: { readonly code: LeaderDropReason } }) | undefined {
   const { progress, id, transferee, uncommittedBytes: waitingBytes } = state;
   const { maxUncommittedBytes: maxBytes } = state.options;
   if (!progress.has(id))
@@ -97,7 +97,10 @@ function proposalRefusal(
 }
 
 /** Appends entries on the leader: all of them or none. */
-export function proposeLocal(state: CoreState, drafts: readonly EntryDraft[]): Refusal | undefined {
+export function proposeLocal(
+  state: CoreState,
+  drafts: readonly EntryDraft[],
+): ProposalRejection | undefined {
   const refusal = proposalRefusal(state, entriesBytes(drafts));
   if (refusal !== undefined) {
     dropProposal(state, refusal.details.code);

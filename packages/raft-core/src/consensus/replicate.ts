@@ -1,6 +1,6 @@
 import type { LogIndex, NodeId } from "../ids.ts";
 import { assert } from "../internal/assert.ts";
-import { EMPTY_PAGE, type Page } from "../log/raft-log.ts";
+import { EMPTY_PAGE, type EntryPage } from "../log/raft-log.ts";
 import type { AppendMessage } from "../messages.ts";
 import type { Progress } from "../progress/progress.ts";
 import { envelope, send } from "./outbox.ts";
@@ -114,7 +114,7 @@ function joinWaiting(
   state: CoreState,
   peer: Progress,
   waiting: WaitingAppend,
-  page: Page,
+  page: EntryPage,
 ): boolean {
   const { message, bytes } = waiting;
   const { log, options } = state;

@@ -5,13 +5,13 @@ import { isBytes } from "../internal/is-bytes.ts";
 import { COUNTER_MAX } from "../limits.ts";
 import { confStateFault } from "../membership/restore.ts";
 import type { InitialState } from "../raft.ts";
-import { type Anchor, type LogSettings, RaftLog } from "./raft-log.ts";
+import { type LogAnchor, type LogSettings, RaftLog } from "./raft-log.ts";
 
 function damaged(why: string): RaftOptionsError {
   return new RaftOptionsError("invalid-initial-state", "initial", why);
 }
 
-const START: Anchor = { index: 0 as LogIndex, term: 0 as Term };
+const START: LogAnchor = { index: 0 as LogIndex, term: 0 as Term };
 
 function isCounter(value: number, minimum: number): boolean {
   return Number.isSafeInteger(value) && value >= minimum && value <= COUNTER_MAX;
@@ -48,10 +48,10 @@ function checkParts({ hardState, snapshot, entries }: InitialState): void {
 
 /** Returns where the log in memory starts, and the stored entries after that. */
 function splitAtAnchor({ snapshot, entries }: InitialState): {
-  anchor: Anchor;
+  anchor: LogAnchor;
   rest: readonly Entry[];
 } {
-  const base: Anchor = snapshot ?? START;
+  const base: LogAnchor = snapshot ?? START;
   const first = entries[0];
   if (first === undefined) return { anchor: base, rest: [] };
   if (first.index > base.index + 1)

@@ -8,19 +8,19 @@ import { Unstable } from "./unstable.ts";
 const index = (value: number): LogIndex => value as LogIndex;
 
 /** The position before the first entry in memory, with its term. */
-export interface Anchor {
+export interface LogAnchor {
   readonly index: LogIndex;
   readonly term: Term;
 }
 
 /** Consecutive entries, with the bytes that they count against a limit. */
-export interface Page {
+export interface EntryPage {
   readonly entries: readonly Entry[];
   readonly bytes: number;
 }
 
 /** No entries: for a peer that has the whole log, or whose window is full. */
-export const EMPTY_PAGE: Page = { entries: [], bytes: 0 };
+export const EMPTY_PAGE: EntryPage = { entries: [], bytes: 0 };
 
 /** How a log returns committed entries, and where it reports what it does. */
 export interface LogSettings {
@@ -39,7 +39,7 @@ interface SizeLimit {
 
 /** The parts of a stored log; all durable. */
 export interface LogStart extends LogSettings {
-  readonly anchor: Anchor;
+  readonly anchor: LogAnchor;
   readonly entries: readonly Entry[];
   readonly snapshot: SnapshotMetadata | undefined;
   readonly committed: LogIndex;
@@ -51,7 +51,7 @@ export interface LogStart extends LogSettings {
  * applied ≤ applying ≤ committed ≤ lastIndex, and anchor ≤ committed.
  */
 export class RaftLog {
-  #anchor: Anchor;
+  #anchor: LogAnchor;
   /**
    * Entries after `#base`. Those up to the anchor are compacted; `compact` removes them once there are enough of them.
    */
@@ -69,7 +69,9 @@ export class RaftLog {
   #snapshot: SnapshotMetadata | undefined;
   readonly unstable: Unstable;
   /** The last page read, until the log changes. Peers at the same position get the same page. */
-  #taken: { readonly from: LogIndex; readonly bytesMax: number; readonly page: Page } | undefined;
+  #taken:
+    | { readonly from: LogIndex; readonly bytesMax: number; readonly page: EntryPage }
+    | undefined;
 
   constructor(start: LogStart) {
     this.#anchor = start.anchor;
@@ -125,7 +127,7 @@ export class RaftLog {
   }
 
   /** Entries from `from` on: up to `bytesMax`, but at least one. Undefined when `from` is compacted. */
-  entriesFrom(from: LogIndex, bytesMax: number): Page | undefined {
+  entriesFrom(from: LogIndex, bytesMax: number): EntryPage | undefined {
     if (from <= this.#anchor.index) return undefined;
     if (this.#taken?.from !== from || this.#taken.bytesMax !== bytesMax) {
       const page = this.#page(from, this.lastIndex, { sizeOf: entryBytes, bytesMax });
@@ -134,7 +136,7 @@ export class RaftLog {
     return this.#taken.page;
   }
 
-  #page(from: LogIndex, to: LogIndex, { sizeOf, bytesMax }: SizeLimit): Page {
+  #page(from: LogIndex, to: LogIndex, { sizeOf, bytesMax }: SizeLimit): EntryPage {
     if (from > to) return EMPTY_PAGE;
     const start = from - this.#base - 1;
     const stop = to - this.#base;
@@ -151,7 +153,7 @@ export class RaftLog {
   }
 
   /** The next committed entries to apply, up to the byte limit; none while a snapshot is being installed. */
-  nextCommitted(): Page {
+  nextCommitted(): EntryPage {
     if (!this.hasNextCommitted) return EMPTY_PAGE;
     const bytesMax = this.#applyingBytesMax - this.#applyingBytes;
     const limit = { sizeOf: encodedBytes, bytesMax };

@@ -20,12 +20,12 @@ export function majorityIndex(
   const needed = majorityOf(voters.size);
   /** The `needed` largest indexes so far, descending. The last one is the result. */
   const largest: number[] = [];
-  for (const id of voters) insertFalling(largest, acknowledged(id), needed);
+  for (const id of voters) insertDescending(largest, acknowledged(id), needed);
   return largest[needed - 1] ?? 0;
 }
 
 /** Inserts into a descending list of at most `countMax` numbers. Faster than sorting, because groups are small. */
-function insertFalling(list: number[], value: number, countMax: number): void {
+function insertDescending(list: number[], value: number, countMax: number): void {
   if (list.length < countMax) list.push(value);
   else if (value <= (list[countMax - 1] ?? 0)) return;
   let at = list.length - 1;

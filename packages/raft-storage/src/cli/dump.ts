@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { recover } from "../file/recovery.ts";
 import { isEntry, type Item } from "../file/segment/items.ts";
 import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
-import { openPlace } from "./key-file.ts";
+import { openLogLocation } from "./key-file.ts";
 
 const SHOWN_BYTES = 16;
 
@@ -10,7 +10,7 @@ const SHOWN_BYTES = 16;
 export async function dump(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
   const { from, to, json } = given;
   const isRange = from > 0 || to < Number.MAX_SAFE_INTEGER;
-  const { torn } = await recover(await openPlace(given, ports), (walked) => {
+  const { torn } = await recover(await openLogLocation(given, ports), (walked) => {
     const file = walked.segment.name;
     for (const item of walked.items) {
       if (isRange && !(isEntry(item) && inRange(item.index, from, to))) continue;

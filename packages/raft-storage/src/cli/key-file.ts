@@ -1,4 +1,4 @@
-import type { LogPlace } from "../file/segment/walk.ts";
+import type { LogLocation } from "../file/segment/walk.ts";
 import { readFully, type Vfs } from "../file/vfs/vfs.ts";
 import { KeyRing } from "../file/keys/key-ring.ts";
 import { createKeyProvider, type KeyProvider } from "../file/keys/provider.ts";
@@ -30,10 +30,10 @@ export async function readKeyFile(vfs: Vfs, path: string): Promise<KeyProvider> 
 }
 
 /** Returns the directory, with its keys if they are given. @throws RaftStoreError `wrong-key`. */
-export async function openPlace(
+export async function openLogLocation(
   { directory, provider }: RaftLogArguments,
   { vfs }: RaftLogPorts,
-): Promise<LogPlace> {
+): Promise<LogLocation> {
   const keys = provider && (await KeyRing.load({ vfs, directory, provider }));
   return { vfs, directory, keys };
 }

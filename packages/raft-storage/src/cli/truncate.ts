@@ -1,4 +1,4 @@
-import type { LogPlace, WalkedRecord } from "../file/segment/walk.ts";
+import type { LogLocation, WalkedRecord } from "../file/segment/walk.ts";
 import { logIndex } from "@waggle/raft-core";
 import { join } from "node:path";
 import { isRaftStoreError } from "../errors.ts";
@@ -9,7 +9,7 @@ import { SEGMENT_HEADER_BYTES } from "../file/segment/format.ts";
 import { isEntry } from "../file/segment/items.ts";
 import { fillWithZeros, withFile } from "../file/vfs/vfs.ts";
 import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
-import { openPlace } from "./key-file.ts";
+import { openLogLocation } from "./key-file.ts";
 
 const NOT_DONE = 2;
 
@@ -33,7 +33,7 @@ async function truncateEntries(
   const { directory, provider, yes } = given;
   const { vfs, out, err } = ports;
   const unlock = await vfs.lock(directory);
-  const { state } = await openPlace(given, ports).then(recover).finally(unlock);
+  const { state } = await openLogLocation(given, ports).then(recover).finally(unlock);
   const { hardState } = state;
   const last = state.entries.at(-1)?.index ?? 0;
   const kept = state.entries.find((entry) => entry.index === index);
@@ -71,7 +71,7 @@ async function truncateFile(
   const { vfs, out, err } = ports;
   const unlock = await vfs.lock(directory);
   try {
-    const place = await openPlace(given, ports);
+    const place = await openLogLocation(given, ports);
     const records = await wholeRecords(place);
     const kept = records.filter((record) => isBefore(record, cut));
     checkCut(records, cut);
@@ -109,7 +109,7 @@ async function truncateFile(
   }
 }
 
-async function wholeRecords(place: LogPlace): Promise<readonly WalkedRecord[]> {
+async function wholeRecords(place: LogLocation): Promise<readonly WalkedRecord[]> {
   const records: WalkedRecord[] = [];
   await recover(place, (walked) => records.push(walked)).catch((error: unknown) => {
     if (!isRaftStoreError(error) || error.code !== "corrupt") throw error;

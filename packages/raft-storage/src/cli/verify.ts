@@ -1,13 +1,13 @@
-import { recover, type Recovered } from "../file/recovery.ts";
+import { recover, type RecoveredLog } from "../file/recovery.ts";
 import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
-import { openPlace } from "./key-file.ts";
+import { openLogLocation } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
 
 /** Reads the whole store and verifies its integrity. @throws RaftStoreError `corrupt`. */
 export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
   const { directory, json } = given;
   const { out } = ports;
-  const place = await openPlace(given, ports);
+  const place = await openLogLocation(given, ports);
   let records = 0;
   const recovered = await recover(place, () => (records += 1));
   const snapshots = [];
@@ -27,7 +27,7 @@ export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Prom
   return 0;
 }
 
-function summaryOf(directory: string, { state, segments, torn, obsolete }: Recovered) {
+function summaryOf(directory: string, { state, segments, torn, obsolete }: RecoveredLog) {
   return {
     directory,
     segments: segments.length,

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export type { FileStoreOptions, RecoveryReport } from "./options.ts";
-export type { DiskCalls } from "./vfs/pace.ts";
+export type { DiskCalls } from "./vfs/io-mode.ts";
 export type { Vfs, VfsFile } from "./vfs/vfs.ts";
 export type { HeldKeys, KeyProvider, WrappedKey } from "./keys/provider.ts";
 export type { FileRaftStore } from "./store.ts";

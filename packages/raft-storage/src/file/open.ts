@@ -1,21 +1,28 @@
 import { type FileStoreOptions, type ResolvedOptions, resolveOptions } from "./options.ts";
 import type { LogEnd } from "./segment/walk.ts";
-import { recover, type Recovered, type SegmentSummary } from "./recovery.ts";
-import { fillWithZeros, isNoRoom, reasonOf, systemCode, type Vfs, writeAgain } from "./vfs/vfs.ts";
+import { recover, type RecoveredLog, type SegmentSummary } from "./recovery.ts";
+import {
+  fillWithZeros,
+  isOutOfSpace,
+  reasonOf,
+  systemCode,
+  type Vfs,
+  rewriteRange,
+} from "./vfs/vfs.ts";
 import { join } from "node:path";
 import { isRaftStoreError, RaftStoreError } from "../errors.ts";
 import { classify } from "./names.ts";
 import { KeyRing } from "./keys/key-ring.ts";
 import { MARK_BODY, startBody } from "./segment/items.ts";
 import { SegmentLog } from "./segment/log.ts";
-import { makeSegment, publishSegment } from "./segment/roll.ts";
-import { SegmentSupply } from "./segment/supply.ts";
+import { createSegment, publishSegment } from "./segment/roll.ts";
+import { SegmentPreallocator } from "./segment/preallocator.ts";
 import { SegmentWriter } from "./segment/writer.ts";
 import { superseded } from "./snapshot/retention.ts";
-import { SnapshotShelf } from "./snapshot/shelf.ts";
+import { SnapshotCatalog } from "./snapshot/catalog.ts";
 import { type FileRaftStore, FileStore } from "./store.ts";
-import { Pace } from "./vfs/pace.ts";
-import { checkReached, type LogPoint, readWitness, Witness } from "./witness.ts";
+import { IoModeSelector } from "./vfs/io-mode.ts";
+import { checkReached, type WalPosition, readWitness, Witness } from "./witness.ts";
 
 /**
  * Opens the store in a directory and locks the directory until `close()`. An incomplete write at the end of the log is
@@ -40,7 +47,7 @@ export async function openFileStore(options: FileStoreOptions): Promise<FileRaft
   } catch (cause) {
     if (isRaftStoreError(cause)) throw cause;
     throw new RaftStoreError(
-      isNoRoom(cause) ? "disk-full" : "failed",
+      isOutOfSpace(cause) ? "disk-full" : "failed",
       `cannot open ${directory}: ${reasonOf(cause)}`,
       {
         file: directory,
@@ -63,7 +70,7 @@ async function checkExists({ vfs, directory }: ResolvedOptions): Promise<void> {
 async function openLocked(
   options: ResolvedOptions,
   unlock: () => Promise<void>,
-  reached: LogPoint | undefined,
+  reached: WalPosition | undefined,
 ): Promise<FileRaftStore> {
   const { vfs, directory, witnessFile } = options;
   const keys = await loadKeys(options);
@@ -92,7 +99,7 @@ async function openLocked(
     await log.close();
     throw error;
   }
-  const shelf = new SnapshotShelf({ ...options, keys }, options, snapshots);
+  const shelf = new SnapshotCatalog({ ...options, keys }, options, snapshots);
   return new FileStore({ options, unlock, keys, log, witness, shelf, initial: recovered.state });
 }
 
@@ -103,14 +110,14 @@ async function loadKeys({ keyProvider, ...place }: ResolvedOptions): Promise<Key
 
 async function openLog(
   options: ResolvedOptions,
-  recovered: Recovered,
+  recovered: RecoveredLog,
   keys: KeyRing | undefined,
 ): Promise<SegmentLog> {
   const { vfs, directory } = options;
-  const pace = new Pace(options.diskCalls);
-  const supply = new SegmentSupply({
+  const pace = new IoModeSelector(options.diskCalls);
+  const supply = new SegmentPreallocator({
     ...options,
-    onShort: (cause) => reportDiskFull(options, cause),
+    onAllocationFailed: (cause) => reportDiskFull(options, cause),
   });
   const name = recovered.segments.at(-1)?.name;
   const { segments, writer } =
@@ -136,13 +143,13 @@ async function openLog(
 async function openEnd(
   { vfs, path }: { readonly vfs: Vfs; readonly path: string },
   end: LogEnd,
-  pace: Pace,
+  pace: IoModeSelector,
 ): Promise<SegmentWriter> {
   const file = await vfs.open(path, "update");
   try {
     // Records that were written but not synced before a crash may be in the page cache only. If their sync failed, a
     // later sync does not write them, although it succeeds. So write them again.
-    await writeAgain(file, end.durable, end.offset);
+    await rewriteRange(file, end.durable, end.offset);
     if (end.torn) await fillWithZeros(file, end.offset, end.fileBytes);
     await file.sync();
     return await SegmentWriter.open(file, { ...end, cipher: undefined }, pace);
@@ -154,11 +161,11 @@ async function openEnd(
 
 async function makeFirst(
   place: ResolvedOptions & { readonly keys: KeyRing | undefined },
-  supply: SegmentSupply,
-  pace: Pace,
+  supply: SegmentPreallocator,
+  pace: IoModeSelector,
 ): Promise<{ readonly segments: readonly SegmentSummary[]; readonly writer: SegmentWriter }> {
   const { vfs, directory } = place;
-  const made = await makeSegment(place, supply, {
+  const made = await createSegment(place, supply, {
     sequence: 1,
     previousEnd: 0,
     reset: false,
@@ -177,7 +184,7 @@ async function makeFirst(
 
 // Reports a full disk during preallocation. Other errors recur when the segment is needed, and are thrown then.
 function reportDiskFull({ onDiskFull, directory }: ResolvedOptions, cause: unknown): void {
-  if (!isNoRoom(cause)) return;
+  if (!isOutOfSpace(cause)) return;
   const message =
     "the disk is full: no space for the next log segment; appends continue until the current one is full";
   onDiskFull(new RaftStoreError("disk-full", message, { file: directory, cause }));

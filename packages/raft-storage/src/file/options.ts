@@ -1,5 +1,5 @@
 import type { KeyProvider } from "./keys/provider.ts";
-import type { DiskCalls } from "./vfs/pace.ts";
+import type { DiskCalls } from "./vfs/io-mode.ts";
 import type { Vfs } from "./vfs/vfs.ts";
 import { invalid, type RaftStoreError } from "../errors.ts";
 import {

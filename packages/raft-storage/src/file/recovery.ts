@@ -1,4 +1,4 @@
-import type { LogEnd, LogPlace } from "./segment/walk.ts";
+import type { LogEnd, LogLocation } from "./segment/walk.ts";
 import type { SnapshotFile } from "./snapshot/retention.ts";
 import { corrupt, type IntactPart, isRaftStoreError, RaftStoreError } from "../errors.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
@@ -9,7 +9,7 @@ import { SEGMENT_HEADER_BYTES } from "./segment/format.ts";
 import { isEntry } from "./segment/items.ts";
 import { LogReplay } from "./segment/replay.ts";
 import { readHeaders, walkLog, type WalkedRecord } from "./segment/walk.ts";
-import { openSnapshotFile, readSnapshotHead } from "./snapshot/read.ts";
+import { openSnapshotFile, readSnapshotHeader } from "./snapshot/read.ts";
 import { listNames } from "./vfs/vfs.ts";
 
 /** A segment of the log, as tracked by the store. */
@@ -22,7 +22,7 @@ export interface SegmentSummary {
 }
 
 /** The result of a read-only scan of the store's directory. */
-export interface Recovered {
+export interface RecoveredLog {
   readonly state: StoredState;
   readonly segments: readonly SegmentSummary[];
   /** Undefined if there is no log yet. */
@@ -40,9 +40,9 @@ export interface Recovered {
  * @throws RaftStoreError `corrupt` with file, offset and the intact part before it, `failed`.
  */
 export async function recover(
-  place: LogPlace,
+  place: LogLocation,
   visit: (walked: WalkedRecord) => void = () => undefined,
-): Promise<Recovered> {
+): Promise<RecoveredLog> {
   const { vfs, directory } = place;
   const files = (await listNames(vfs, directory)).map(classify);
   const names = files
@@ -154,7 +154,7 @@ function inWords({ segments, records, entries }: IntactPart): string {
 
 // Lists the snapshot files. Those newer than the current snapshot were never installed.
 async function readSnapshots(
-  { vfs, directory }: LogPlace,
+  { vfs, directory }: LogLocation,
   found: { readonly files: readonly NamedFile[]; readonly state: StoredState },
 ): Promise<readonly SnapshotFile[]> {
   const { snapshot } = found.state;
@@ -163,7 +163,7 @@ async function readSnapshots(
   const snapshots: SnapshotFile[] = [];
   for (const file of found.files) {
     if (file.type !== "snapshot" || file.name > present) continue;
-    const head = await readSnapshotHead(vfs, join(directory, file.name));
+    const head = await readSnapshotHeader(vfs, join(directory, file.name));
     const { name, metadata } = file;
     snapshots.push({ name, metadata, takenAtMs: head?.takenAtMs, keyId: head?.seal?.key.id });
   }

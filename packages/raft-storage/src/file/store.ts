@@ -6,11 +6,17 @@ import type {
   StoredState,
 } from "../store.ts";
 import type { HardState, LogIndex, SnapshotMetadata } from "@waggle/raft-core";
-import { batchBytes, batchesBody, type Body, snapshotBody, startBody } from "./segment/items.ts";
+import {
+  batchBytes,
+  batchesBody,
+  type RecordBody,
+  snapshotBody,
+  startBody,
+} from "./segment/items.ts";
 import type { KeyRing } from "./keys/key-ring.ts";
 import type { ResolvedOptions } from "./options.ts";
 import type { SegmentLog } from "./segment/log.ts";
-import type { SnapshotShelf } from "./snapshot/shelf.ts";
+import type { SnapshotCatalog } from "./snapshot/catalog.ts";
 import type { Witness } from "./witness.ts";
 import { join } from "node:path";
 import { invalid, isRaftStoreError, RaftStoreError } from "../errors.ts";
@@ -32,17 +38,17 @@ import { BATCH_BYTES_MAX } from "../limits.ts";
 import { CommitQueue, type QueuedBatch } from "./commit-queue.ts";
 import { readMetadataFile, writeMetadataFile } from "./metadata.ts";
 import { snapshotName } from "./names.ts";
-import { type SnapshotPlace, SnapshotWriter } from "./snapshot/writer.ts";
-import { isNoRoom, reasonOf } from "./vfs/vfs.ts";
+import { type SnapshotLocation, SnapshotWriter } from "./snapshot/writer.ts";
+import { isOutOfSpace, reasonOf } from "./vfs/vfs.ts";
 
 /** The components of an open store. */
-export interface FileStoreParts {
+export interface FileStoreDependencies {
   readonly options: ResolvedOptions;
   readonly unlock: () => Promise<void>;
   readonly keys: KeyRing | undefined;
   readonly log: SegmentLog;
   readonly witness: Witness | undefined;
-  readonly shelf: SnapshotShelf;
+  readonly shelf: SnapshotCatalog;
   readonly initial: StoredState;
 }
 
@@ -63,12 +69,12 @@ export class FileStore implements FileRaftStore {
   readonly #unlock: () => Promise<void>;
   readonly #queue: CommitQueue;
   readonly #bounds: LogBounds;
-  readonly #shelf: SnapshotShelf;
+  readonly #catalog: SnapshotCatalog;
   readonly #staging: Staging<SnapshotWriter>;
   readonly #keys: KeyRing | undefined;
   readonly #log: SegmentLog;
   readonly #witness: Witness | undefined;
-  readonly #start: () => Body;
+  readonly #start: () => RecordBody;
   #initial: StoredState | undefined;
   #hardState: HardState | undefined;
   #closing: Promise<void> | undefined;
@@ -80,7 +86,7 @@ export class FileStore implements FileRaftStore {
   /** The last call for metadata. These calls have their own queue, so that appends continue. */
   #metadataCall: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: FileStoreParts) {
+  constructor(parts: FileStoreDependencies) {
     this.#options = parts.options;
     this.#unlock = parts.unlock;
     this.#keys = parts.keys;
@@ -91,7 +97,7 @@ export class FileStore implements FileRaftStore {
     const { hardState, snapshot, entries } = parts.initial;
     this.#hardState = hardState;
     this.#bounds = { snapshot, last: entries.at(-1)?.index ?? snapshot?.index ?? 0 };
-    this.#shelf = parts.shelf;
+    this.#catalog = parts.shelf;
     this.#staging = new Staging((metadata) => SnapshotWriter.create(this.#place, metadata));
     const { vfs } = parts.options;
     this.#queue = new CommitQueue((group) => this.#commit(group), vfs.turn?.bind(vfs));
@@ -175,7 +181,7 @@ export class FileStore implements FileRaftStore {
   openSnapshot(): Promise<SnapshotReader | undefined> {
     return this.#exclusive(async () => {
       const metadata = this.#bounds.snapshot;
-      return metadata && (await this.#shelf.open(metadata));
+      return metadata && (await this.#catalog.open(metadata));
     });
   }
 
@@ -217,7 +223,7 @@ export class FileStore implements FileRaftStore {
     return this.#closing;
   }
 
-  get #place(): SnapshotPlace {
+  get #place(): SnapshotLocation {
     return { ...this.#options, keys: this.#keys };
   }
 
@@ -348,13 +354,13 @@ export class FileStore implements FileRaftStore {
       await this.#recordSnapshot(metadata, options);
     } catch (error) {
       // Keep the file if the log refers to it, even if it was replaced.
-      if (isNoRoom(error) && !this.#shelf.has(name)) {
+      if (isOutOfSpace(error) && !this.#catalog.has(name)) {
         await vfs.rename(join(directory, name), join(directory, written.name));
       }
       throw error;
     }
-    this.#shelf.add({ name, metadata, takenAtMs: nowMs() });
-    await this.#shelf.prune();
+    this.#catalog.add({ name, metadata, takenAtMs: nowMs() });
+    await this.#catalog.prune();
   }
 
   async #recordSnapshot(
@@ -404,7 +410,7 @@ export class FileStore implements FileRaftStore {
 
 function typed(cause: unknown, file: string): RaftStoreError {
   if (isRaftStoreError(cause)) return cause;
-  return isNoRoom(cause)
+  return isOutOfSpace(cause)
     ? new RaftStoreError("disk-full", "the disk is full", { file, cause })
     : new RaftStoreError("failed", `a disk operation in ${file} failed: ${reasonOf(cause)}`, {
         file,

@@ -10,13 +10,13 @@ const WITNESS_BYTES = 20;
 const CRC_AT = 16;
 
 /** A position in the log. The end of a log never moves back. */
-export interface LogPoint {
+export interface WalPosition {
   readonly sequence: number;
   readonly offset: number;
 }
 
 /** Reads the witness file. Returns undefined if it is missing or invalid: its first write may have been interrupted. */
-export async function readWitness(vfs: Vfs, path: string): Promise<LogPoint | undefined> {
+export async function readWitness(vfs: Vfs, path: string): Promise<WalPosition | undefined> {
   const file = await openExisting(vfs, path, "read");
   if (file === undefined) return undefined;
   const bytes = await readFully(file, 0, WITNESS_BYTES).finally(() => file.close());
@@ -27,7 +27,7 @@ export async function readWitness(vfs: Vfs, path: string): Promise<LogPoint | un
 }
 
 /** @throws RaftStoreError `log-lost` if the log ends before the point that it had reached. */
-export function checkReached(directory: string, end: LogPoint, reached: LogPoint): void {
+export function checkReached(directory: string, end: WalPosition, reached: WalPosition): void {
   if (!isBefore(end, reached)) return;
   const [now, before] = [end, reached].map((at) => `${segmentName(at.sequence)}@${at.offset}`);
   throw new RaftStoreError(
@@ -40,12 +40,12 @@ export function checkReached(directory: string, end: LogPoint, reached: LogPoint
 /** Maintains the witness file, which records the durable end of the log outside the log directory, so that a lost log can be detected. It is written after the log, so it is never ahead of an intact log. A failed write is ignored, since it only makes the file lag. */
 export class Witness {
   readonly #file: VfsFile;
-  #latest: LogPoint;
-  #written: LogPoint;
-  #synced: LogPoint;
+  #latest: WalPosition;
+  #written: WalPosition;
+  #synced: WalPosition;
   #writing: Promise<void> | undefined;
 
-  private constructor(file: VfsFile, end: LogPoint) {
+  private constructor(file: VfsFile, end: WalPosition) {
     this.#file = file;
     this.#latest = end;
     this.#written = end;
@@ -53,7 +53,7 @@ export class Witness {
   }
 
   /** Creates or overwrites the file durably. Throws file system errors. */
-  static async open(vfs: Vfs, path: string, end: LogPoint): Promise<Witness> {
+  static async open(vfs: Vfs, path: string, end: WalPosition): Promise<Witness> {
     const file = (await openExisting(vfs, path, "update")) ?? (await vfs.open(path, "create"));
     try {
       await writeFully(file, encode(end), 0);
@@ -67,14 +67,14 @@ export class Witness {
   }
 
   /** Records the end position in the background, without a sync. This survives a process crash, but not a power loss. */
-  note(end: LogPoint): void {
+  note(end: WalPosition): void {
     if (!isBefore(this.#latest, end)) return;
     this.#latest = end;
     this.#writing ??= this.#write();
   }
 
   /** Writes and syncs. Never rejects. */
-  async save(end: LogPoint): Promise<void> {
+  async save(end: WalPosition): Promise<void> {
     this.note(end);
     await this.#writing;
     if (this.#synced === this.#written) return;
@@ -83,7 +83,7 @@ export class Witness {
   }
 
   /** Records the final end position and closes the file. Never rejects. */
-  async close(end: LogPoint): Promise<void> {
+  async close(end: WalPosition): Promise<void> {
     await this.save(end);
     await this.#file.close().catch(() => undefined);
   }
@@ -97,11 +97,11 @@ export class Witness {
   }
 }
 
-function isBefore(one: LogPoint, other: LogPoint): boolean {
+function isBefore(one: WalPosition, other: WalPosition): boolean {
   return (one.sequence - other.sequence || one.offset - other.offset) < 0;
 }
 
-function encode({ sequence, offset }: LogPoint): Uint8Array {
+function encode({ sequence, offset }: WalPosition): Uint8Array {
   const bytes = new Uint8Array(WITNESS_BYTES);
   writeU64(bytes, 0, sequence);
   writeU64(bytes, 8, offset);

@@ -88,7 +88,7 @@ class MemoryStore implements RaftStore {
       checkBatch(this.#bounds, batch);
       await this.#injectFault();
       try {
-        this.#checkRoom(this.#entryBytes + bytes + this.#snapshotData.byteLength);
+        this.#checkCapacity(this.#entryBytes + bytes + this.#snapshotData.byteLength);
       } catch (error) {
         this.#refusals += 1;
         throw error;
@@ -174,7 +174,7 @@ class MemoryStore implements RaftStore {
     options: { readonly truncateLog: boolean },
   ): Promise<void> {
     checkSnapshot(this.#bounds, metadata, options);
-    this.#checkRoom((options.truncateLog ? 0 : this.#entryBytes) + data.byteLength);
+    this.#checkCapacity((options.truncateLog ? 0 : this.#entryBytes) + data.byteLength);
     this.#bounds.snapshot = metadata;
     this.#snapshotData = data;
     this.#initial = undefined;
@@ -193,7 +193,7 @@ class MemoryStore implements RaftStore {
     this.#entryBytes -= bytesOf(dropped);
   }
 
-  #checkRoom(bytes: number): void {
+  #checkCapacity(bytes: number): void {
     if (bytes > this.#bytesMax) {
       throw new RaftStoreError("disk-full", `${bytes} bytes exceed the limit of ${this.#bytesMax}`);
     }

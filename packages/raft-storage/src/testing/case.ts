@@ -75,7 +75,10 @@ export async function snapshotBytes(store: RaftStore): Promise<Uint8Array | unde
 }
 
 /** Asserts that a call rejects with a code. */
-export async function refuses(code: RaftStoreErrorCode, call: Promise<unknown>): Promise<void> {
+export async function assertRejects(
+  code: RaftStoreErrorCode,
+  call: Promise<unknown>,
+): Promise<void> {
   const outcome: unknown = await call.then(
     () => "it was accepted",
     (error: unknown) => error,
@@ -85,7 +88,7 @@ export async function refuses(code: RaftStoreErrorCode, call: Promise<unknown>):
 }
 
 /** Asserts that a state contains exactly these entries after its snapshot. */
-export function holds(state: StoredState, expected: readonly Entry[]): void {
+export function assertEntries(state: StoredState, expected: readonly Entry[]): void {
   const floor = state.snapshot?.index ?? 0;
   const found = state.entries.filter(({ index }) => index > floor).map(describe);
   const wanted = expected.filter(({ index }) => index > floor).map(describe);

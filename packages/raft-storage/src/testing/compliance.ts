@@ -3,7 +3,15 @@ import { type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
 import type { RaftStore } from "../store.ts";
 import { assert } from "../internal/assert.ts";
 import { crc32 } from "../internal/crc32.ts";
-import { chunksOf, entriesOf, entryAt, holds, metadataAt, refuses, snapshotBytes } from "./case.ts";
+import {
+  chunksOf,
+  entriesOf,
+  entryAt,
+  assertEntries,
+  metadataAt,
+  assertRejects,
+  snapshotBytes,
+} from "./case.ts";
 
 const hardState: HardState = { term: term(3), vote: nodeId(2), commit: logIndex(5) };
 const local = { truncateLog: false };
@@ -66,25 +74,25 @@ export const complianceCases: readonly ComplianceCase[] = [
     },
   ),
   onOpen("lets go of what was there at open, once something is written", async (store) => {
-    await refuses("gap", store.append({ entries: [entryAt(2)], sync: true }));
+    await assertRejects("gap", store.append({ entries: [entryAt(2)], sync: true }));
     assert(store.initial().entries.length === 0, "a refused call changes nothing");
     await store.append({ entries: [entryAt(1)], sync: true });
-    await refuses(
+    await assertRejects(
       "invalid-argument",
       Promise.resolve().then(() => store.initial()),
     );
   }),
   onOpen("refuses a gap and changes nothing", async (store) => {
     await store.append({ entries: entriesOf(1, 3), sync: true });
-    await refuses("gap", store.append({ entries: [entryAt(5)], sync: true }));
-    await refuses("gap", store.append({ entries: [entryAt(4), entryAt(6)], sync: true }));
+    await assertRejects("gap", store.append({ entries: [entryAt(5)], sync: true }));
+    await assertRejects("gap", store.append({ entries: [entryAt(4), entryAt(6)], sync: true }));
     await store.append({ entries: [entryAt(4)], sync: true });
   }),
   onOpen("refuses what follows a refused batch", async (store) => {
     const calls = [
       store.append({ entries: entriesOf(1, 2), sync: true }),
-      refuses("gap", store.append({ entries: [entryAt(4)], sync: true })),
-      refuses("gap", store.append({ entries: [entryAt(5)], sync: true })),
+      assertRejects("gap", store.append({ entries: [entryAt(4)], sync: true })),
+      assertRejects("gap", store.append({ entries: [entryAt(5)], sync: true })),
       store.append({ entries: [entryAt(3)], sync: true }),
     ];
     await Promise.all(calls);
@@ -92,32 +100,38 @@ export const complianceCases: readonly ComplianceCase[] = [
   onOpen("refuses entries that a snapshot covers", async (store) => {
     await store.append({ entries: entriesOf(1, 5), sync: true });
     await store.saveSnapshot(metadataAt(3), chunksOf(1, [10]), local);
-    await refuses("compacted", store.append({ entries: entriesOf(3, 6), sync: true }));
+    await assertRejects("compacted", store.append({ entries: entriesOf(3, 6), sync: true }));
     await store.append({ entries: entriesOf(4, 6, 2), sync: true });
   }),
   onOpen("refuses an older snapshot", async (store) => {
     await store.saveSnapshot(metadataAt(9), chunksOf(1, [10]), received);
-    await refuses("stale-snapshot", store.saveSnapshot(metadataAt(8), chunksOf(2, [9]), received));
-    await refuses("stale-snapshot", store.saveSnapshot(metadataAt(8), chunksOf(2, [9]), local));
+    await assertRejects(
+      "stale-snapshot",
+      store.saveSnapshot(metadataAt(8), chunksOf(2, [9]), received),
+    );
+    await assertRejects(
+      "stale-snapshot",
+      store.saveSnapshot(metadataAt(8), chunksOf(2, [9]), local),
+    );
     const bytes = await snapshotBytes(store);
     assert(bytes?.join() === new Uint8Array(10).fill(1).join(), "the newer snapshot stays");
   }),
   onOpen("refuses its own snapshot beyond the log", async (store) => {
     await store.append({ entries: entriesOf(1, 2), sync: true });
-    await refuses("gap", store.saveSnapshot(metadataAt(3), chunksOf(1, [1]), local));
+    await assertRejects("gap", store.saveSnapshot(metadataAt(3), chunksOf(1, [1]), local));
   }),
   onOpen("refuses to compact beyond the snapshot", async (store) => {
     await store.append({ entries: entriesOf(1, 9), sync: true });
-    await refuses("compacted", store.compact(logIndex(1)));
+    await assertRejects("compacted", store.compact(logIndex(1)));
     await store.saveSnapshot(metadataAt(5), chunksOf(1, [1]), local);
-    await refuses("compacted", store.compact(logIndex(6)));
+    await assertRejects("compacted", store.compact(logIndex(6)));
     await store.compact(logIndex(5));
   }),
   onOpen("keeps the current snapshot when the new one's source fails", async (store) => {
     await store.append({ entries: entriesOf(1, 9), sync: true });
     await store.saveSnapshot(metadataAt(2), chunksOf(5, [3]), local);
-    await refuses("snapshot-source", store.saveSnapshot(metadataAt(4), broken(), local));
-    await refuses("snapshot-source", store.saveSnapshot(metadataAt(20), broken(), received));
+    await assertRejects("snapshot-source", store.saveSnapshot(metadataAt(4), broken(), local));
+    await assertRejects("snapshot-source", store.saveSnapshot(metadataAt(20), broken(), received));
     assert((await snapshotBytes(store))?.join() === "5,5,5", "the old snapshot stays");
     await store.append({ entries: [entryAt(10)], sync: true });
   }),
@@ -150,28 +164,28 @@ export const complianceCases: readonly ComplianceCase[] = [
     await store.append({ entries: entriesOf(1, 4), sync: true });
     const never = new Promise<void>(() => undefined);
     const given = [
-      refuses("closed", store.saveSnapshot(metadataAt(3), gated(never), local)),
-      refuses("closed", store.saveSnapshot(metadataAt(9), gated(never), received)),
+      assertRejects("closed", store.saveSnapshot(metadataAt(3), gated(never), local)),
+      assertRejects("closed", store.saveSnapshot(metadataAt(9), gated(never), received)),
     ];
     await store.close();
     await Promise.all(given);
   }),
   onOpen("installs a staged snapshot, and nothing before", async (store) => {
     await store.append({ entries: entriesOf(1, 9), sync: true });
-    await refuses("not-staged", store.installSnapshot(metadataAt(20)));
+    await assertRejects("not-staged", store.installSnapshot(metadataAt(20)));
     const stage = await store.stageSnapshot(metadataAt(20), "a");
     await stage.write(sent.subarray(0, 300));
     await stage.write(sent.subarray(300));
-    await refuses("not-staged", store.installSnapshot(metadataAt(20)));
+    await assertRejects("not-staged", store.installSnapshot(metadataAt(20)));
     await stage.complete(digest);
     await stage.complete(digest);
-    await refuses("invalid-argument", stage.write(sent));
+    await assertRejects("invalid-argument", stage.write(sent));
     assert((await store.openSnapshot()) === undefined, "a staged snapshot counts for nothing");
     await store.append({ entries: [entryAt(10)], sync: true });
-    await refuses("not-staged", store.installSnapshot(metadataAt(20, 2)));
+    await assertRejects("not-staged", store.installSnapshot(metadataAt(20, 2)));
     await store.installSnapshot(metadataAt(20));
     assert((await snapshotBytes(store))?.join() === sent.join(), "its bytes are those sent");
-    await refuses("not-staged", store.installSnapshot(metadataAt(20)));
+    await assertRejects("not-staged", store.installSnapshot(metadataAt(20)));
     await store.append({ entries: [entryAt(21)], sync: true });
   }),
   onOpen("resumes a staged snapshot of the same identity only", async (store) => {
@@ -179,7 +193,7 @@ export const complianceCases: readonly ComplianceCase[] = [
     await first.write(sent.subarray(0, 300));
     const resumed = await store.stageSnapshot(metadataAt(20), "a");
     assert(resumed.byteLength === 300, "what came before is still there");
-    await refuses("superseded", first.write(sent.subarray(300)));
+    await assertRejects("superseded", first.write(sent.subarray(300)));
     await first.abort();
     await resumed.write(sent.subarray(300));
     await resumed.complete(digest);
@@ -189,9 +203,9 @@ export const complianceCases: readonly ComplianceCase[] = [
     assert(other.byteLength === 0, "another identity begins anew");
     const newer = await store.stageSnapshot(metadataAt(21), "b");
     assert(newer.byteLength === 0, "so does another snapshot");
-    await refuses("superseded", other.write(sent));
+    await assertRejects("superseded", other.write(sent));
     await newer.abort();
-    await refuses("superseded", newer.write(sent));
+    await assertRejects("superseded", newer.write(sent));
     await store.installSnapshot(metadataAt(20));
   }),
   onOpen("gives up a staged snapshot that arrives otherwise than it was sent", async (store) => {
@@ -199,28 +213,28 @@ export const complianceCases: readonly ComplianceCase[] = [
       const stage = await store.stageSnapshot(metadataAt(20), "a");
       assert(stage.byteLength === 0, "it begins anew");
       await stage.write(sent);
-      await refuses("checksum", stage.complete({ ...digest, ...wrong }));
-      await refuses("superseded", stage.complete(digest));
+      await assertRejects("checksum", stage.complete({ ...digest, ...wrong }));
+      await assertRejects("superseded", stage.complete(digest));
     }
-    await refuses("not-staged", store.installSnapshot(metadataAt(20)));
+    await assertRejects("not-staged", store.installSnapshot(metadataAt(20)));
   }),
   onOpen("refuses to stage or install an older snapshot", async (store) => {
     const stage = await store.stageSnapshot(metadataAt(8), "a");
     await stage.write(sent);
     await stage.complete(digest);
     await store.saveSnapshot(metadataAt(9), chunksOf(1, [10]), received);
-    await refuses("stale-snapshot", store.installSnapshot(metadataAt(8)));
-    await refuses("stale-snapshot", store.stageSnapshot(metadataAt(8), "a"));
-    await refuses("invalid-argument", store.stageSnapshot(metadataAt(10), ""));
+    await assertRejects("stale-snapshot", store.installSnapshot(metadataAt(8)));
+    await assertRejects("stale-snapshot", store.stageSnapshot(metadataAt(8), "a"));
+    await assertRejects("invalid-argument", store.stageSnapshot(metadataAt(10), ""));
   }),
   onOpen("refuses everything once closed", async (store) => {
     await store.close();
-    await refuses("closed", store.append({ entries: [entryAt(1)], sync: true }));
-    await refuses("closed", store.saveSnapshot(metadataAt(1), chunksOf(1, [1]), received));
-    await refuses("closed", store.openSnapshot());
-    await refuses("closed", store.stageSnapshot(metadataAt(1), "a"));
-    await refuses("closed", store.installSnapshot(metadataAt(1)));
-    await refuses("closed", store.compact(logIndex(0)));
+    await assertRejects("closed", store.append({ entries: [entryAt(1)], sync: true }));
+    await assertRejects("closed", store.saveSnapshot(metadataAt(1), chunksOf(1, [1]), received));
+    await assertRejects("closed", store.openSnapshot());
+    await assertRejects("closed", store.stageSnapshot(metadataAt(1), "a"));
+    await assertRejects("closed", store.installSnapshot(metadataAt(1)));
+    await assertRejects("closed", store.compact(logIndex(0)));
     await store.close();
   }),
   onOpen("keeps a snapshot whose source uses its buffer again", async (store) => {
@@ -248,7 +262,7 @@ export const complianceCases: readonly ComplianceCase[] = [
         { ...entryAt(6), kind: "conf-change-v2" as const },
         { ...entryAt(7), data: new Uint8Array(0), kind: "conf-change" as const },
       ];
-      holds(state, expected);
+      assertEntries(state, expected);
       await store.append({ entries: [entryAt(8)], sync: true });
     },
   ),
@@ -259,8 +273,8 @@ export const complianceCases: readonly ComplianceCase[] = [
       await store.append({ entries: entriesOf(4, 6, 2), sync: true });
     },
     async (store) => {
-      holds(store.initial(), [...entriesOf(1, 3), ...entriesOf(4, 6, 2)]);
-      await refuses("gap", store.append({ entries: [entryAt(8)], sync: true }));
+      assertEntries(store.initial(), [...entriesOf(1, 3), ...entriesOf(4, 6, 2)]);
+      await assertRejects("gap", store.append({ entries: [entryAt(8)], sync: true }));
     },
   ),
   onReopen(
@@ -272,7 +286,7 @@ export const complianceCases: readonly ComplianceCase[] = [
       await Promise.all(calls);
     },
     (store) => {
-      holds(store.initial(), entriesOf(1, 200));
+      assertEntries(store.initial(), entriesOf(1, 200));
       return Promise.resolve();
     },
   ),
@@ -287,7 +301,7 @@ export const complianceCases: readonly ComplianceCase[] = [
       const state = store.initial();
       assert(JSON.stringify(state.snapshot) === JSON.stringify(metadataAt(6)), "metadata is back");
       assert((state.entries[0]?.index ?? 0) <= 7, "no hole between snapshot and log");
-      holds(state, entriesOf(7, 9));
+      assertEntries(state, entriesOf(7, 9));
       const bytes = await snapshotBytes(store);
       assert(bytes?.byteLength === 600_005, "the snapshot's bytes are back");
       assert(
@@ -308,7 +322,7 @@ export const complianceCases: readonly ComplianceCase[] = [
       const state = store.initial();
       assert(state.snapshot?.index === 20, "the snapshot is in force");
       assert(state.entries[0]?.index === 21, "nothing of the old log is left");
-      holds(state, entriesOf(21, 22, 3));
+      assertEntries(state, entriesOf(21, 22, 3));
       assert(JSON.stringify(state.hardState) === JSON.stringify(hardState), "hard state stays");
       assert((await snapshotBytes(store))?.byteLength === 100, "its bytes are there");
     },
@@ -327,7 +341,7 @@ export const complianceCases: readonly ComplianceCase[] = [
       await unfinished.write(sent);
     },
     async (store) => {
-      holds(store.initial(), entriesOf(21, 22, 3));
+      assertEntries(store.initial(), entriesOf(21, 22, 3));
       assert(store.initial().snapshot?.index === 20, "the snapshot is in force");
       assert((await snapshotBytes(store))?.join() === sent.join(), "its bytes are those sent");
       const stage = await store.stageSnapshot(metadataAt(30, 3), "b");

@@ -1,7 +1,7 @@
 import type { AppendBatch, RaftStore } from "../store.ts";
 import { type Entry, type HardState, logIndex, nodeId, term } from "@waggle/raft-core";
 import { crc32 } from "../internal/crc32.ts";
-import { chunksOf, entriesOf, entryAt, holds, metadataAt, snapshotBytes } from "./case.ts";
+import { chunksOf, entriesOf, entryAt, assertEntries, metadataAt, snapshotBytes } from "./case.ts";
 
 /** The expected content of a store, as a simple model. */
 export interface StoreModel {
@@ -156,7 +156,7 @@ export async function matches(store: RaftStore, model: StoreModel): Promise<bool
   if (state.snapshot?.index !== model.snapshot?.index) return false;
   if (JSON.stringify(state.hardState) !== JSON.stringify(model.hardState)) return false;
   try {
-    holds(state, model.entries);
+    assertEntries(state, model.entries);
   } catch {
     return false;
   }

@@ -2,7 +2,7 @@ import { createFaultVfs, type FaultVfs, type VfsFault, type VfsOperation } from 
 import type { RaftStore } from "../store.ts";
 import type { Vfs } from "../file/vfs/vfs.ts";
 import { assert } from "../internal/assert.ts";
-import { entryAt, refuses } from "./case.ts";
+import { entryAt, assertRejects } from "./case.ts";
 import {
   type CrashStep,
   emptyModel,
@@ -128,10 +128,10 @@ async function crashDuringRecovery(subject: CrashSubject): Promise<void> {
     const first = createFaultVfs({ random: randomOf(point), fault: crashAt(point) });
     const outcome = await work(subject, first, { steps: fixedSteps, atOnce: 0 });
     for (let second = 1; second < 30; second += 3) {
-      const mended = first.reboot({ random: randomOf(second), fault: crashAt(second) });
-      const opened = await subject.open(mended).catch(() => undefined);
+      const recovering = first.reboot({ random: randomOf(second), fault: crashAt(second) });
+      const opened = await subject.open(recovering).catch(() => undefined);
       await opened?.close().catch(() => undefined);
-      const rebooted = mended.reboot({ random: randomOf(second + 1) });
+      const rebooted = recovering.reboot({ random: randomOf(second + 1) });
       await found(subject, rebooted, { models, outcome });
     }
   }
@@ -168,7 +168,7 @@ async function diskFull(subject: CrashSubject): Promise<void> {
         () => false,
       );
       if (succeeded) continue;
-      await refuses("disk-full", attempt);
+      await assertRejects("disk-full", attempt);
       full = false;
       await step.run(store);
     }
@@ -211,7 +211,7 @@ async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
   const outcomes = await Promise.allSettled(calls);
   const refused = outcomes.findIndex(({ status }) => status === "rejected");
   const written = refused === -1 ? steps.length : refused;
-  for (const call of calls.slice(written)) await refuses("disk-full", call);
+  for (const call of calls.slice(written)) await assertRejects("disk-full", call);
   await store.close();
   const outcome = { begun: written, durable: written };
   await found(subject, vfs, { models: modelsOf(steps), outcome });

@@ -1,7 +1,7 @@
 import { SystemError } from "./system-error.ts";
 
 /** How much unsynced data survives a power loss or a failed sync. */
-export interface Losses {
+export interface DataLossModel {
   /** Random numbers in [0, 1). */
   readonly random: () => number;
   /** Each sector survives or is lost independently, but never in part. */
@@ -57,7 +57,7 @@ export class DiskFile {
   /**
    * A failed sync: some sectors are written. The others never will be, although reads still return their new content.
    */
-  failSync(losses: Losses): void {
+  failSync(losses: DataLossModel): void {
     for (const write of this.#pending.splice(0)) {
       for (const { position, data } of survivors(write, losses)) this.#keep(position, data);
     }
@@ -70,7 +70,7 @@ export class DiskFile {
   }
 
   /** Returns the file after a power loss: all synced data, and some of the other sectors. */
-  afterPowerLoss(losses: Losses): DiskFile {
+  afterPowerLoss(losses: DataLossModel): DiskFile {
     const left = new DiskFile(this.#synced);
     for (const write of this.#pending) {
       for (const { position, data } of survivors(write, losses)) left.write(data, position);
@@ -87,7 +87,7 @@ export class DiskFile {
 
 function survivors(
   { position, data }: PendingWrite,
-  { random, sectorBytes }: Losses,
+  { random, sectorBytes }: DataLossModel,
 ): readonly PendingWrite[] {
   const found: PendingWrite[] = [];
   for (let at = 0; at < data.byteLength;) {
@@ -148,7 +148,7 @@ export class Disk {
     this.#pendingChanges = [];
   }
 
-  afterPowerLoss(losses: Losses): Disk {
+  afterPowerLoss(losses: DataLossModel): Disk {
     const { random, names } = losses;
     const count = Math.floor(random() * (this.#pendingChanges.length + 1));
     const found = new Map(this.#syncedNames);

@@ -1,7 +1,7 @@
 import { failedSync, type Vfs, type VfsFile } from "../file/vfs/vfs.ts";
 import { RaftStoreError } from "../errors.ts";
 import { SystemError } from "./system-error.ts";
-import { Disk, type DiskFile, type Losses } from "./fault-disk.ts";
+import { Disk, type DiskFile, type DataLossModel } from "./fault-disk.ts";
 
 /** Operations that can fail. */
 export type VfsOperation =
@@ -69,7 +69,7 @@ class FaultInjector implements FaultVfs {
     this.#options = options;
   }
 
-  get #losses(): Losses {
+  get #losses(): DataLossModel {
     const { random, sectorBytes = 512, names = "in-order" } = this.#options;
     return { random, sectorBytes, names };
   }

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { runRaftLog } from "../../src/cli/run.ts";
 import { createNodeVfs, openFileStore } from "../../src/file/index.ts";
-import { chunksOf, entriesOf, entryAt, holds, metadataAt } from "../../src/testing/case.ts";
+import { chunksOf, entriesOf, entryAt, assertEntries, metadataAt } from "../../src/testing/case.ts";
 import { reopenedHolds, withDirectory } from "../directory.ts";
 
 async function raftLog(...given: readonly string[]) {
@@ -146,7 +146,7 @@ describe("raft-log", () => {
       expect(done.out).toContain("deletes 40 entries, 81 to 120");
       expect(done.out).toContain("entries up to 100 are committed");
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
-      holds(store.initial(), entriesOf(1, 80));
+      assertEntries(store.initial(), entriesOf(1, 80));
       expect(store.initial().hardState).toEqual({ ...hardState, commit: 80 });
       await store.append({ entries: [entryAt(81, 5)], sync: true });
       await store.close();

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { crc32, findCrc32 } from "../../src/file/crc32.ts";
+import { crc32, selectCrc32 } from "../../src/file/crc32.ts";
 import { crc32 as crc32InScript } from "../../src/internal/crc32.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 
@@ -18,6 +18,6 @@ it("uses zlib without the optional package, and plain JavaScript if zlib has no 
     throw new Error(`cannot find ${name}`);
   };
   const zlibCrc32 = (): number => 1;
-  expect(findCrc32(load, { crc32: zlibCrc32 })).toBe(zlibCrc32);
-  expect(findCrc32(load, {})).toBe(crc32InScript);
+  expect(selectCrc32(load, { crc32: zlibCrc32 })).toBe(zlibCrc32);
+  expect(selectCrc32(load, {})).toBe(crc32InScript);
 });

@@ -8,9 +8,9 @@ import {
   chunksOf,
   entriesOf,
   entryAt,
-  holds,
+  assertEntries,
   metadataAt,
-  refuses,
+  assertRejects,
   snapshotBytes,
 } from "../../src/testing/case.ts";
 import {
@@ -54,7 +54,7 @@ describe("file store", () => {
   it("locks out a second store until it is closed", () =>
     withDirectory(async (directory) => {
       const store = await openFileStore({ directory, segmentBytes: 4_096 });
-      await refuses("locked", openFileStore({ directory }));
+      await assertRejects("locked", openFileStore({ directory }));
       await store.close();
       await (await openFileStore({ directory })).close();
     }));
@@ -70,7 +70,7 @@ describe("file store", () => {
           hasBegun.resolve(undefined);
         }
       };
-      const saved = refuses("closed", store.saveSnapshot(metadataAt(3), endless(), local));
+      const saved = assertRejects("closed", store.saveSnapshot(metadataAt(3), endless(), local));
       await hasBegun.promise;
       await store.close();
       expect(await readdir(directory)).toEqual(["log-0000000000000001.wal"]);
@@ -126,7 +126,7 @@ describe("file store", () => {
       await store.close();
       const reopened = await openFileStore({ directory, segmentBytes: 4_096 });
       expect(reopened.initial().entries[0]?.index).toBeLessThanOrEqual(151);
-      holds(reopened.initial(), entriesOf(1, 200));
+      assertEntries(reopened.initial(), entriesOf(1, 200));
       await reopened.close();
     }));
 
@@ -172,9 +172,9 @@ describe("file store", () => {
     await stage.write(bytes);
     await stage.complete({ byteLength: 3, crc32: crc32(bytes) });
     full = true;
-    await refuses("disk-full", store.installSnapshot(metadataAt(7)));
+    await assertRejects("disk-full", store.installSnapshot(metadataAt(7)));
     const second = store.stageSnapshot(metadataAt(8), "b");
-    await refuses("disk-full", second);
+    await assertRejects("disk-full", second);
     full = false;
     await store.installSnapshot(metadataAt(7));
     expect(await snapshotBytes(store)).toEqual(bytes);
@@ -193,7 +193,7 @@ describe("file store", () => {
     const stage = await store.stageSnapshot(metadataAt(7), "a");
     await stage.write(new Uint8Array(100));
     full = true;
-    await refuses("disk-full", stage.write(new Uint8Array(100)));
+    await assertRejects("disk-full", stage.write(new Uint8Array(100)));
     full = false;
     expect((await vfs.list("/store")).filter((name) => name.endsWith(".tmp"))).toEqual([]);
     expect((await store.stageSnapshot(metadataAt(7), "a")).byteLength).toBe(0);
@@ -223,7 +223,7 @@ describe("file store", () => {
       const reports: RecoveryReport[] = [];
       const onRecovery = (report: RecoveryReport) => reports.push(report);
       const reopened = await openFileStore({ directory, segmentBytes: 4_096, onRecovery });
-      holds(reopened.initial(), entriesOf(1, 3));
+      assertEntries(reopened.initial(), entriesOf(1, 3));
       await reopened.close();
       await (await openFileStore({ directory, onRecovery })).close();
       expect(reports.map(({ torn }) => torn?.file)).toEqual([path, undefined]);
@@ -351,7 +351,7 @@ describe("file store", () => {
           } else {
             outcomes.opened += 1;
             const found = opened as Awaited<ReturnType<typeof openFileStore>>;
-            holds(found.initial(), entriesOf(1, 60));
+            assertEntries(found.initial(), entriesOf(1, 60));
             await found.close();
           }
           await writeFile(join(directory, name), bytes);
@@ -383,7 +383,7 @@ describe("file store", () => {
     withDirectory(async (directory) => {
       await (await openFileStore({ directory, segmentBytes: 4_096 })).close();
       await truncate(join(directory, "log-0000000000000001.wal"), SEGMENT_BYTES_MAX + 8);
-      await refuses("corrupt", openFileStore({ directory }));
+      await assertRejects("corrupt", openFileStore({ directory }));
     }));
 
   it("refuses a missing segment", () =>
@@ -393,16 +393,19 @@ describe("file store", () => {
       await store.close();
       const vfs = createNodeVfs();
       await vfs.remove(join(directory, "log-0000000000000002.wal"));
-      await refuses("corrupt", openFileStore({ directory }));
+      await assertRejects("corrupt", openFileStore({ directory }));
       await vfs.remove(join(directory, "log-0000000000000001.wal"));
-      await refuses("corrupt", openFileStore({ directory }));
+      await assertRejects("corrupt", openFileStore({ directory }));
     }));
 
   it("refuses options out of range", async () => {
-    await refuses("invalid-argument", openFileStore({ directory: "x", segmentBytes: 100 }));
-    await refuses("invalid-argument", openFileStore({ directory: "x", segmentBytes: 5_001 }));
-    await refuses("invalid-argument", openFileStore({ directory: "" }));
-    await refuses("invalid-argument", openFileStore({ directory: "x", snapshotsMax: 0 }));
-    await refuses("invalid-argument", openFileStore({ directory: "x", snapshotAgeMsMax: -1 }));
+    await assertRejects("invalid-argument", openFileStore({ directory: "x", segmentBytes: 100 }));
+    await assertRejects("invalid-argument", openFileStore({ directory: "x", segmentBytes: 5_001 }));
+    await assertRejects("invalid-argument", openFileStore({ directory: "" }));
+    await assertRejects("invalid-argument", openFileStore({ directory: "x", snapshotsMax: 0 }));
+    await assertRejects(
+      "invalid-argument",
+      openFileStore({ directory: "x", snapshotAgeMsMax: -1 }),
+    );
   });
 });

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { describe, expect, it } from "vitest";
 import { openFileStore, type Vfs } from "../../src/file/index.ts";
-import { chunksOf, entriesOf, entryAt, holds, metadataAt } from "../../src/testing/case.ts";
+import { chunksOf, entriesOf, entryAt, assertEntries, metadataAt } from "../../src/testing/case.ts";
 import { createFaultVfs } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 import { withDirectory } from "../directory.ts";
@@ -59,7 +59,7 @@ describe("a store with a witness", () => {
       await rm(directory, { recursive: true, force: true });
       await rename(`${directory}-complete`, directory);
       const store = await openFileStore(place);
-      holds(store.initial(), entriesOf(1, 101));
+      assertEntries(store.initial(), entriesOf(1, 101));
       await store.close();
     }),
   );

@@ -6,9 +6,9 @@ import {
   chunksOf,
   entriesOf,
   entryAt,
-  holds,
+  assertEntries,
   metadataAt,
-  refuses,
+  assertRejects,
 } from "../../src/testing/case.ts";
 import { crashCases, createFaultVfs, runCrashSeed } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
@@ -38,11 +38,11 @@ describe("file store under faults", () => {
       const first = createFaultVfs({ random: randomOf(seed), fault });
       const store = await subject.open(first);
       killing = true;
-      await refuses("failed", store.append({ entries: [entryAt(1, 1, 900)], sync: true }));
+      await assertRejects("failed", store.append({ entries: [entryAt(1, 1, 900)], sync: true }));
       const second = first.restart({ random: randomOf(seed) });
       const found = (await subject.open(second)).initial();
       const third = await subject.open(second.reboot({ random: randomOf(seed) }));
-      holds(third.initial(), found.entries);
+      assertEntries(third.initial(), found.entries);
       expect(found.entries).toHaveLength(1);
     }
   });
@@ -59,14 +59,14 @@ describe("file store under faults", () => {
       await store.append({ entries: [entryAt(1)], sync: true });
       await store.append({ entries: [entryAt(2, 1, 600)], sync: false });
       failing = true;
-      await refuses("failed", store.append({ entries: [entryAt(3, 1, 600)], sync: true }));
+      await assertRejects("failed", store.append({ entries: [entryAt(3, 1, 600)], sync: true }));
       const after = before.reboot({ random });
       const reopened = await subject.open(after);
       if (reopened.initial().entries.length > 1) continue;
       torn += 1;
       await reopened.append({ entries: [entryAt(2, 2, 600)], sync: true });
       const again = await subject.open(after.reboot({ random }));
-      holds(again.initial(), [entryAt(1), entryAt(2, 2, 600)]);
+      assertEntries(again.initial(), [entryAt(1), entryAt(2, 2, 600)]);
     }
     expect(torn).toBeGreaterThan(20);
   });
@@ -84,9 +84,9 @@ describe("file store under faults", () => {
       await store.append({ entries: [entryAt(1)], sync: true });
       full = true;
       const entry = { ...entryAt(2), data: new Uint8Array(2_000) };
-      await refuses("disk-full", store.append({ entries: [entry], sync: true }));
+      await assertRejects("disk-full", store.append({ entries: [entry], sync: true }));
       const reopened = await subject.open(vfs.restart({ random: randomOf(seed) }));
-      holds(reopened.initial(), [entryAt(1)]);
+      assertEntries(reopened.initial(), [entryAt(1)]);
     }
   });
 
@@ -174,7 +174,7 @@ describe("file store under faults", () => {
     const store = await subject.open(vfs);
     await store.append({ entries: [entryAt(1)], sync: false });
     failing = true;
-    await refuses("failed", store.close());
+    await assertRejects("failed", store.close());
     failing = false;
     await (await subject.open(vfs)).close();
   });
@@ -188,14 +188,14 @@ describe("file store under faults", () => {
     await store.append({ entries: [entryAt(1)], sync: true });
     failing = true;
     const calls = [2, 3].map((index) => store.append({ entries: [entryAt(index)], sync: true }));
-    for (const call of calls) await refuses("failed", call);
+    for (const call of calls) await assertRejects("failed", call);
     failing = false;
-    await refuses("failed", store.append({ entries: [entryAt(2)], sync: true }));
-    await refuses(
+    await assertRejects("failed", store.append({ entries: [entryAt(2)], sync: true }));
+    await assertRejects(
       "failed",
       store.saveSnapshot(metadataAt(1), chunksOf(1, [1]), { truncateLog: false }),
     );
-    await refuses("failed", store.openSnapshot());
+    await assertRejects("failed", store.openSnapshot());
     await store.close();
     const reopened = await subject.open(vfs);
     expect(reopened.initial().entries.length).toBeGreaterThanOrEqual(1);

@@ -8,9 +8,9 @@ import {
   chunksOf,
   entriesOf,
   entryAt,
-  holds,
+  assertEntries,
   metadataAt,
-  refuses,
+  assertRejects,
   snapshotBytes,
 } from "../../src/testing/case.ts";
 import {
@@ -50,7 +50,7 @@ describe("encrypted file store", () => {
       const options = { directory, keyProvider, segmentBytes: 65_536 };
       for (const entry of entriesOf(1, 3)) {
         const store = await openFileStore(options);
-        holds(store.initial(), entriesOf(1, entry.index - 1));
+        assertEntries(store.initial(), entriesOf(1, entry.index - 1));
         await store.append({ entries: [entry], sync: true });
         await store.close();
       }
@@ -114,9 +114,9 @@ describe("encrypted file store", () => {
         broken,
       ];
       for (const other of others) {
-        await refuses("wrong-key", openFileStore({ directory, keyProvider: other }));
+        await assertRejects("wrong-key", openFileStore({ directory, keyProvider: other }));
       }
-      await refuses("wrong-key", openFileStore({ directory }));
+      await assertRejects("wrong-key", openFileStore({ directory }));
       expect(await contents(directory)).toEqual(before);
     }));
 
@@ -139,13 +139,13 @@ describe("encrypted file store", () => {
       await store.append({ entries: [entryAt(61)], sync: true });
       await store.close();
       const reopened = await openFileStore({ directory, keyProvider: rotating });
-      holds(reopened.initial(), entriesOf(1, 61));
+      assertEntries(reopened.initial(), entriesOf(1, 61));
       expect((await snapshotBytes(reopened))?.byteLength).toBe(1_000);
       held = { current: "lost", keys: {} };
-      await refuses("wrong-key", reopened.rotateKeys());
+      await assertRejects("wrong-key", reopened.rotateKeys());
       await reopened.append({ entries: [entryAt(62)], sync: true });
       await reopened.close();
-      await refuses("wrong-key", openFileStore({ directory, keyProvider: rotating }));
+      await assertRejects("wrong-key", openFileStore({ directory, keyProvider: rotating }));
     }));
 
   it("deletes data keys that are no longer used", () =>
@@ -164,7 +164,7 @@ describe("encrypted file store", () => {
       expect(await size()).toBeLessThan(many / 4);
       const reopened = await openFileStore(options);
       expect((await snapshotBytes(reopened))?.byteLength).toBe(10);
-      await refuses(
+      await assertRejects(
         "invalid-argument",
         (await openFileStore({ directory: join(directory, "x") })).rotateKeys(),
       );
@@ -180,9 +180,9 @@ describe("encrypted file store", () => {
       const store = await openFileStore({ directory, segmentBytes: 4_096, keyProvider });
       await store.append({ entries: [entryAt(6)], sync: true });
       await store.close();
-      await refuses("wrong-key", openFileStore({ directory }));
+      await assertRejects("wrong-key", openFileStore({ directory }));
       const reopened = await openFileStore({ directory, keyProvider });
-      holds(reopened.initial(), entriesOf(1, 6));
+      assertEntries(reopened.initial(), entriesOf(1, 6));
       await reopened.close();
     }));
 
@@ -214,7 +214,7 @@ describe("encrypted file store", () => {
       ]) {
         await writeFile(join(directory, name), bytes);
         const store = await openFileStore({ directory, keyProvider });
-        await refuses("corrupt", snapshotBytes(store));
+        await assertRejects("corrupt", snapshotBytes(store));
         await store.close();
       }
       await writeFile(join(directory, name), forged(Buffer.from(data), 165_543));
@@ -274,7 +274,7 @@ describe("encrypted file store", () => {
       const cut = ["truncate", directory, "--after", "40", "--yes", "--key-file", keyFile];
       expect(await runRaftLog(cut, ports)).toBe(0);
       const store = await openFileStore({ directory, keyProvider });
-      holds(store.initial(), entriesOf(1, 40));
+      assertEntries(store.initial(), entriesOf(1, 40));
       await store.close();
     }));
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createMemoryStore } from "../../src/memory/index.ts";
-import { chunksOf, entriesOf, entryAt, metadataAt, refuses } from "../../src/testing/case.ts";
+import { chunksOf, entriesOf, entryAt, metadataAt, assertRejects } from "../../src/testing/case.ts";
 import { complianceCases } from "../../src/testing/index.ts";
 
 describe("memory store", () => {
@@ -12,20 +12,20 @@ describe("memory store", () => {
   it("refuses data above its limit with disk-full, and continues", async () => {
     const store = createMemoryStore({ bytesMax: 100 });
     await store.append({ entries: entriesOf(1, 5), sync: true });
-    await refuses("disk-full", store.append({ entries: entriesOf(6, 7), sync: true }));
+    await assertRejects("disk-full", store.append({ entries: entriesOf(6, 7), sync: true }));
     await store.append({ entries: [entryAt(6)], sync: true });
     const snapshot = store.saveSnapshot(metadataAt(5), chunksOf(1, [60, 60]), {
       truncateLog: false,
     });
-    await refuses("disk-full", snapshot);
+    await assertRejects("disk-full", snapshot);
   });
 
   it("refuses an append without space, and all appends that were queued after it", async () => {
     const store = createMemoryStore({ bytesMax: 100 });
     await store.append({ entries: entriesOf(1, 5), sync: true });
     await Promise.all([
-      refuses("disk-full", store.append({ entries: [entryAt(4, 2, 90)], sync: true })),
-      refuses("disk-full", store.append({ entries: [entryAt(5, 2)], sync: true })),
+      assertRejects("disk-full", store.append({ entries: [entryAt(4, 2, 90)], sync: true })),
+      assertRejects("disk-full", store.append({ entries: [entryAt(5, 2)], sync: true })),
     ]);
     await store.append({ entries: [entryAt(6)], sync: true });
   });
@@ -39,9 +39,9 @@ describe("memory store", () => {
     });
     await store.append({ entries: [entryAt(1)], sync: true });
     faulty = true;
-    await refuses("failed", store.append({ entries: [entryAt(2)], sync: true }));
+    await assertRejects("failed", store.append({ entries: [entryAt(2)], sync: true }));
     faulty = false;
-    await refuses("failed", store.append({ entries: [entryAt(2)], sync: true }));
+    await assertRejects("failed", store.append({ entries: [entryAt(2)], sync: true }));
   });
 
   it("starts from its initial state", async () => {

@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import type { RaftStore } from "../../src/index.ts";
 import { createMemoryStore } from "../../src/memory/index.ts";
-import { chunksOf, entriesOf, metadataAt, refuses } from "../../src/testing/case.ts";
+import { chunksOf, entriesOf, metadataAt, assertRejects } from "../../src/testing/case.ts";
 import { createFaultVfs } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 import { openOn } from "./disk-image.ts";
@@ -34,10 +34,13 @@ describe.each(stores)("the %s store", (_name, open) => {
     await store.saveSnapshot(metadataAt(2), chunksOf(5, [3]), { truncateLog: false });
     for (const truncateLog of [false, true]) {
       const chunks = Readable.from([new Uint8Array(1), chunk]);
-      await refuses("snapshot-source", store.saveSnapshot(metadataAt(9), chunks, { truncateLog }));
+      await assertRejects(
+        "snapshot-source",
+        store.saveSnapshot(metadataAt(9), chunks, { truncateLog }),
+      );
     }
     const stage = await store.stageSnapshot(metadataAt(9), "leader");
-    await refuses("invalid-argument", stage.write(chunk as Uint8Array));
+    await assertRejects("invalid-argument", stage.write(chunk as Uint8Array));
     expect(await describeSnapshot(store)).toEqual({ index: 2, byteLength: 3 });
     await store.append({ entries: entriesOf(10, 10), sync: true });
     await store.close();

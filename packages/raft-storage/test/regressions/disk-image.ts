@@ -1,4 +1,4 @@
-import type { Body } from "../../src/file/segment/items.ts";
+import type { RecordBody } from "../../src/file/segment/items.ts";
 import type { FaultVfs } from "../../src/testing/index.ts";
 import { type FileRaftStore, openFileStore, type RecoveryReport } from "../../src/file/index.ts";
 import { segmentName } from "../../src/file/names.ts";
@@ -41,7 +41,7 @@ export function endOf(bytes: Uint8Array): number {
 }
 
 /** Writes a sound record behind the last one, whatever it says. */
-export async function forge(vfs: FaultVfs, path: string, body: Body): Promise<void> {
+export async function forge(vfs: FaultVfs, path: string, body: RecordBody): Promise<void> {
   const bytes = await read(vfs, path);
   const header = decodeSegmentHeader(bytes);
   if (typeof header === "string") throw new RangeError(header);

@@ -2,15 +2,15 @@ import type { Entry } from "@waggle/raft-core";
 import type { RecoveryReport } from "../../src/file/index.ts";
 import { describe, expect, it } from "vitest";
 import { padded } from "../../src/file/segment/format.ts";
-import { batchBytes, batchesBody, type Body } from "../../src/file/segment/items.ts";
-import { chunksOf, entriesOf, entryAt, holds, metadataAt } from "../../src/testing/case.ts";
+import { batchBytes, batchesBody, type RecordBody } from "../../src/file/segment/items.ts";
+import { chunksOf, entriesOf, entryAt, assertEntries, metadataAt } from "../../src/testing/case.ts";
 import { createFaultVfs } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 import { endOf, forge, openOn, read, replace, segmentAt } from "./disk-image.ts";
 
 const options = { random: randomOf(1) };
 
-function bodyOf(entry: Entry): Body {
+function bodyOf(entry: Entry): RecordBody {
   const batch = { entries: [entry], sync: true };
   return batchesBody([{ batch, bodyBytes: batchBytes(batch) }]);
 }
@@ -34,7 +34,7 @@ describe("a reopened log", () => {
       const second = await openOn(killed);
       await second.append({ entries: [entryAt(10)], sync: true });
       const third = await openOn(killed.restart(options));
-      holds(third.initial(), entriesOf(1, 10));
+      assertEntries(third.initial(), entriesOf(1, 10));
       await third.close();
     }
   });
@@ -49,10 +49,10 @@ describe("a reopened log", () => {
         const image = whole.slice(0, isShort ? cut : whole.byteLength).fill(0, cut);
         await replace(disk, path, image);
         const store = await openOn(disk);
-        holds(store.initial(), entriesOf(1, 2));
+        assertEntries(store.initial(), entriesOf(1, 2));
         await store.append({ entries: [entryAt(3, 2)], sync: true });
         const reopened = await openOn(disk.restart(options));
-        holds(reopened.initial(), [...entriesOf(1, 2), entryAt(3, 2)]);
+        assertEntries(reopened.initial(), [...entriesOf(1, 2), entryAt(3, 2)]);
       }
     }
   });
@@ -67,7 +67,7 @@ describe("a reopened log", () => {
     const onRecovery = (report: RecoveryReport) => reports.push(report);
     for (let open = 0; open < 2; open += 1) {
       const store = await openOn(disk, { onRecovery });
-      holds(store.initial(), entriesOf(1, 150));
+      assertEntries(store.initial(), entriesOf(1, 150));
       await store.close();
     }
     expect(names.length).toBeGreaterThan(2);

@@ -1,5 +1,11 @@
 import { expect, it } from "vitest";
-import { chunksOf, entriesOf, holds, metadataAt, refuses } from "../../src/testing/case.ts";
+import {
+  chunksOf,
+  entriesOf,
+  assertEntries,
+  metadataAt,
+  assertRejects,
+} from "../../src/testing/case.ts";
 import { createFaultVfs, type VfsFault, type VfsOperation } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
 import { openOn } from "./disk-image.ts";
@@ -14,9 +20,9 @@ it("the store opens after a crash when the disk was too full for a snapshot's re
     await store.append({ entries: entriesOf(1, 9), sync: true });
     isFull = true;
     const saved = store.saveSnapshot(metadataAt(9), chunksOf(1, [10]), { truncateLog: false });
-    await refuses("disk-full", saved);
+    await assertRejects("disk-full", saved);
     const next = await openOn(disk.restart({ random: randomOf(seed) }));
-    holds(next.initial(), entriesOf(1, 9));
+    assertEntries(next.initial(), entriesOf(1, 9));
     expect(next.initial().snapshot).toBeUndefined();
   }
 });

@@ -5,9 +5,9 @@ import {
   chunksOf,
   entriesOf,
   entryAt,
-  holds,
+  assertEntries,
   metadataAt,
-  refuses,
+  assertRejects,
 } from "../../src/testing/case.ts";
 import { createFaultVfs } from "../../src/testing/index.ts";
 import { randomOf } from "../../src/testing/seeded.ts";
@@ -24,7 +24,7 @@ it("a snapshot that conflicts with the log discards the whole log (hashicorp/raf
   await stage.write(bytes);
   await stage.complete({ byteLength: 100, crc32: crc32(bytes) });
   await store.installSnapshot(metadataAt(60, 3));
-  await refuses("gap", store.append({ entries: [entryAt(151)], sync: true }));
+  await assertRejects("gap", store.append({ entries: [entryAt(151)], sync: true }));
   await store.append({ entries: [entryAt(61, 3)], sync: true });
   expect((await disk.list("/raft")).filter((name) => name.endsWith(".wal"))).toHaveLength(1);
   const reopened = await openOn(disk.reboot(options));
@@ -36,10 +36,10 @@ it("the log continues without a gap after a manually restored snapshot (hashicor
   const store = await openOn(disk);
   await store.append({ entries: entriesOf(1, 5), sync: true });
   await store.saveSnapshot(metadataAt(90), chunksOf(1, [10]), { truncateLog: true });
-  await refuses("gap", store.append({ entries: [entryAt(92)], sync: true }));
+  await assertRejects("gap", store.append({ entries: [entryAt(92)], sync: true }));
   await store.append({ entries: [entryAt(91)], sync: true });
   const reopened = await openOn(disk.reboot(options));
-  holds(reopened.initial(), [entryAt(91)]);
+  assertEntries(reopened.initial(), [entryAt(91)]);
   expect(reopened.initial().entries[0]?.index).toBe(91);
 });
 

@@ -5,4 +5,4 @@ export const CALL_OVERDUE_MS = 30_000;
 export const WATCHDOG_PERIOD_MS = 1_000;
 
 /** Snapshot chunks to process before yielding to the event loop, so that an endless snapshot cannot freeze the process. */
-export const SNAPSHOT_CHUNKS_PER_TURN = 1_024;
+export const SNAPSHOT_CHUNKS_PER_SLICE = 1_024;

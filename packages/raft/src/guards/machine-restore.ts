@@ -1,10 +1,10 @@
 import { setImmediate } from "node:timers/promises";
-import { machineMistake } from "./errors.ts";
+import { stateMachineContractError } from "./errors.ts";
 
 const END = { done: true, value: undefined } as const;
 
 /** The snapshot stream passed to one `restore` call. Tracks how the state machine consumes it. */
-export class Reading implements AsyncIterableIterator<Uint8Array> {
+export class RestoreStream implements AsyncIterableIterator<Uint8Array> {
   /** Bytes that came from the source. */
   bytes = 0;
   readonly #source: AsyncIterator<Uint8Array>;
@@ -63,7 +63,7 @@ export class Reading implements AsyncIterableIterator<Uint8Array> {
   /** Throws if a `restore` that has returned waits for more bytes. */
   assertIdle(): void {
     if (this.#pendingReads === 0 || this.#isClosed || !this.isPartial) return;
-    throw machineMistake(
+    throw stateMachineContractError(
       `restore returned after ${this.#deliveredBytes} bytes, but is still reading. The snapshot and the log are unchanged. Await the reader, or close it`,
     );
   }

@@ -1,6 +1,6 @@
 import type { StateMachine } from "../state-machine.ts";
 import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
-import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
+import { DoubtfulSnapshot, machineFailure, stateMachineContractError } from "./errors.ts";
 
 interface SnapshotContext {
   /** The iterators and streams that gave chunks for earlier snapshots. */
@@ -87,7 +87,7 @@ function iterableOf(source: unknown): AsyncIterable<unknown> {
 }
 
 function refusal(what: string, advice: string): Error {
-  return machineMistake(
+  return stateMachineContractError(
     `snapshot ${what}. The snapshot was not stored, and the log is unchanged. ${advice}`,
   );
 }

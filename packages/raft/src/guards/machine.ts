@@ -3,7 +3,7 @@ import type { AppliedEntry, StateMachine } from "../state-machine.ts";
 import { typeNameOf } from "../internal/is-bytes.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { machineFailure } from "./errors.ts";
-import { Reading } from "./machine-restore.ts";
+import { RestoreStream } from "./machine-restore.ts";
 import { startSnapshot } from "./machine-snapshot.ts";
 import { checkMethods } from "../arguments.ts";
 
@@ -23,7 +23,7 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
   readonly #logger: GuardOptions["logger"];
   readonly #warned = new Set<string>();
   readonly #usedIterators = new WeakSet<object>();
-  #lastRestore: Reading | undefined;
+  #lastRestore: RestoreStream | undefined;
   #mayHaveState: boolean;
   /** Resolves when a snapshot no longer reads the live state. */
   #frozen: Promise<undefined> | undefined;
@@ -81,7 +81,7 @@ export class GuardedMachine<R = unknown> implements StateMachine<R> {
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#frozen;
-    const reading = new Reading(chunks);
+    const reading = new RestoreStream(chunks);
     try {
       await this.#inner.restore(index, reading);
       await reading.finish();

@@ -68,14 +68,17 @@ export function guardTrace(trace: RaftTracer, logger: RaftLogger): RaftTracer {
 }
 
 /** The name of a callback that returns a tuning value, and the fallback for invalid results. */
-export interface Tuning {
+export interface TuningCallback {
   readonly name: string;
   readonly fallback: number;
   readonly logger: RaftLogger;
 }
 
 /** Wraps a callback that returns a tuning value. Failures yield the fallback, since they are no reason to stop every member. */
-export function guardNumber(ask: () => unknown, { name, fallback, logger }: Tuning): () => number {
+export function guardNumber(
+  ask: () => unknown,
+  { name, fallback, logger }: TuningCallback,
+): () => number {
   const report = logOnce(logger, `${name} gave no number; the node uses ${fallback}`);
   return () => {
     try {

@@ -2,12 +2,12 @@ import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { RaftStore, SnapshotReader, StoredState } from "@waggle/raft-storage";
 import { crc32 } from "../internal/crc32.ts";
 import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
-import { storeMistake } from "./errors.ts";
+import { storeContractError } from "./errors.ts";
 import { checkMethods } from "../arguments.ts";
 
 /** Returns the store's initial state. Also checks for missing methods, which might otherwise go unnoticed for weeks.
  * @throws RaftNodeError `invalid-argument`, `storage`. */
-export function initialOf(store: RaftStore, name: string): StoredState {
+export function loadInitialState(store: RaftStore, name: string): StoredState {
   checkMethods(name, store, [
     "compact",
     "saveSnapshot",
@@ -17,7 +17,9 @@ export function initialOf(store: RaftStore, name: string): StoredState {
   ]);
   const stored = store.initial() as StoredState | undefined;
   if (stored !== undefined && Array.isArray(stored.entries)) return stored;
-  throw storeMistake(`initial returned the type ${typeNameOf(stored)} without an array of entries`);
+  throw storeContractError(
+    `initial returned the type ${typeNameOf(stored)} without an array of entries`,
+  );
 }
 
 /** Opens the newest snapshot, which must include `index`, for the time of `use`. @throws RaftNodeError `storage`. */
@@ -29,7 +31,7 @@ export async function withSnapshot<T>(
   const reader = await store.openSnapshot();
   try {
     if (reader === undefined || reader.metadata.index < index) {
-      throw storeMistake(
+      throw storeContractError(
         `openSnapshot does not return the snapshot at ${index}, which the store has confirmed`,
       );
     }
@@ -43,21 +45,21 @@ async function* wholeChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> 
   let bytes = 0;
   for await (const chunk of reader.chunks()) {
     if (!isBytes(chunk))
-      throw storeMistake(`openSnapshot gave a chunk of the type ${typeNameOf(chunk)}`);
+      throw storeContractError(`openSnapshot gave a chunk of the type ${typeNameOf(chunk)}`);
     bytes += chunk.byteLength;
     if (bytes > reader.byteLength) break;
     // The store may reuse its buffer, and the state machine may keep the chunk.
     yield Uint8Array.prototype.slice.call(chunk);
   }
   if (bytes !== reader.byteLength)
-    throw storeMistake(`openSnapshot gave ${bytes} of ${reader.byteLength} bytes`);
+    throw storeContractError(`openSnapshot gave ${bytes} of ${reader.byteLength} bytes`);
 }
 
 /**
  * Saves a snapshot and reads it back. Resolves to its size; only then may the log be deleted.
  * @throws RaftNodeError `storage`; store errors and of `chunks`.
  */
-export async function saveWhole(
+export async function saveAndVerifySnapshot(
   store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,
   chunks: AsyncIterable<Uint8Array>,
   { metadata, truncateLog }: { readonly metadata: SnapshotMetadata; readonly truncateLog: boolean },
@@ -82,14 +84,15 @@ export async function saveWhole(
     // The store wraps each error of its source, which would hide the advice in ours.
     throw given.errors[0] ?? error;
   }
-  if (!given.isComplete) throw storeMistake("saveSnapshot resolved before the end of its chunks");
+  if (!given.isComplete)
+    throw storeContractError("saveSnapshot resolved before the end of its chunks");
   await withSnapshot(store, metadata.index, async ({ index }, stored) => {
     // A snapshot from the leader has replaced ours.
     if (index > metadata.index) return;
     let crc = 0;
     for await (const chunk of stored) crc = crc32(chunk, crc);
     if (crc !== given.crc)
-      throw storeMistake("openSnapshot gave other bytes than saveSnapshot got");
+      throw storeContractError("openSnapshot gave other bytes than saveSnapshot got");
   });
   return given.bytes;
 }

@@ -4,12 +4,12 @@ import type { ResolvedOptions } from "../options.ts";
 import type { StateMachine } from "../state-machine.ts";
 import { Readable } from "node:stream";
 import { inspect, isDeepStrictEqual } from "node:util";
-import { DoubtfulSnapshot, machineFailure, machineMistake } from "./errors.ts";
-import { SNAPSHOT_CHUNKS_PER_TURN } from "./limits.ts";
-import { saveWhole } from "./store.ts";
+import { DoubtfulSnapshot, machineFailure, stateMachineContractError } from "./errors.ts";
+import { SNAPSHOT_CHUNKS_PER_SLICE } from "./limits.ts";
+import { saveAndVerifySnapshot } from "./store.ts";
 
 /** Dependencies of a snapshot. */
-export type TakeOptions = Pick<
+export type StoreSnapshotOptions = Pick<
   ResolvedOptions,
   "clock" | "limits" | "stateMachine" | "trialMachine"
 >;
@@ -22,7 +22,7 @@ export type TakeOptions = Pick<
 export async function storeSnapshot(
   store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,
   metadata: SnapshotMetadata,
-  options: TakeOptions,
+  options: StoreSnapshotOptions,
 ): Promise<number> {
   const { stateMachine, trialMachine } = options;
   const trial = trialMachine && {
@@ -33,7 +33,7 @@ export async function storeSnapshot(
   const source = stateMachine.snapshot();
   try {
     const chunks = bounded(source, options);
-    return await saveWhole(store, trial ? tried(chunks, trial) : chunks, {
+    return await saveAndVerifySnapshot(store, trial ? tried(chunks, trial) : chunks, {
       metadata,
       truncateLog: false,
     });
@@ -45,7 +45,7 @@ export async function storeSnapshot(
 
 async function* bounded(
   chunks: AsyncIterable<Uint8Array>,
-  { clock, limits }: TakeOptions,
+  { clock, limits }: StoreSnapshotOptions,
 ): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   let count = 0;
@@ -58,7 +58,7 @@ async function* bounded(
     }
     yield chunk;
     count += 1;
-    if (count % SNAPSHOT_CHUNKS_PER_TURN > 0) continue;
+    if (count % SNAPSHOT_CHUNKS_PER_SLICE > 0) continue;
     await new Promise<void>((resolve) => {
       clock.setTimer(0, resolve);
     });
@@ -87,7 +87,7 @@ async function* tried(
     if (expected === undefined || isDeepStrictEqual(found, expected)) return;
     throw new RangeError(`the fingerprint is ${inspect(found)}, not ${inspect(expected)}`);
   } catch (cause) {
-    throw machineMistake(
+    throw stateMachineContractError(
       `snapshot failed its trial restore. It was not stored, and the log is unchanged. ${String(cause)}`,
       cause,
     );

@@ -1,6 +1,6 @@
 import type { ConfState, NodeId } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
-import { FOREIGN_ELECTIONS, INBOUND_CONNECTIONS_MAX } from "../limits.ts";
+import { WRONG_STORE_ELECTION_TIMEOUTS, INBOUND_CONNECTIONS_MAX } from "../limits.ts";
 import type { PeerReport } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { hasQuorum } from "../replica/members.ts";
@@ -26,7 +26,7 @@ export class ForeignPeers {
   has(peer: NodeId): boolean {
     const { clock, electionTicks, tickMs } = this.#ports.options;
     const ageMs = clock.now() - (this.#heardMs.get(peer) ?? -Infinity);
-    return ageMs <= FOREIGN_ELECTIONS * electionTicks * tickMs;
+    return ageMs <= WRONG_STORE_ELECTION_TIMEOUTS * electionTicks * tickMs;
   }
 
   add(peer: NodeId, mismatch: string): void {
@@ -61,7 +61,7 @@ export class ForeignPeers {
       const wasSoleFounder = record.founders?.every((founder) => founder === id) ?? true;
       return isExpected && (isLeader || wasSoleFounder);
     }
-    if (this.#leaderlessTicks < FOREIGN_ELECTIONS * electionTicks) return false;
+    if (this.#leaderlessTicks < WRONG_STORE_ELECTION_TIMEOUTS * electionTicks) return false;
     return (isExpected && isLeader) || hasQuorum(confState, (voter) => this.has(voter));
   }
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { RaftStore } from "@waggle/raft-storage";
 import { isCode } from "../internal/is-code.ts";
-import { DISK_FULL_RETRY_MS, MARKS_SAVE_MS } from "../limits.ts";
+import { DISK_FULL_RETRY_MS, HIGH_WATER_MARK_SAVE_MS } from "../limits.ts";
 import type { ResolvedOptions } from "../options.ts";
 import { type StoredIdentity, writeIdentity } from "./stored-identity.ts";
 
@@ -34,7 +34,7 @@ export class IdentityWriter {
   saveIfDue(identity: StoredIdentity): void {
     const nowMs = this.#ports.options.clock.now();
     if (identity === this.#saved || nowMs < this.#blockedUntilMs) return;
-    const isDue = nowMs >= this.#savedAtMs + MARKS_SAVE_MS;
+    const isDue = nowMs >= this.#savedAtMs + HIGH_WATER_MARK_SAVE_MS;
     if (isDue || isUrgentChange(this.#saved, identity)) this.save(identity);
   }
 

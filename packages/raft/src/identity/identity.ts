@@ -148,16 +148,16 @@ export class Identity {
       const commit = logIndex(mark.index);
       this.#ports.writer.write(hardStateWrite(id, { term, vote, commit }), true);
       const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;
-      this.#stopForGood(`its log ${found}, but ${known} entry ${mark.index}`);
+      this.#stopPermanently(`its log ${found}, but ${known} entry ${mark.index}`);
     } else if (mark.term > term) {
-      this.#stopForGood(`its log is at term ${term}, but ${known} reached term ${mark.term}`);
+      this.#stopPermanently(`its log is at term ${term}, but ${known} reached term ${mark.term}`);
     }
   }
 
   #stopMisplaced(peer: NodeId, { record }: PeerReport, mismatch: string): void {
     const { id } = this.#ports.core;
     if (this.#hasStartedEmpty && id in record.marks) {
-      this.#stopForGood(
+      this.#stopPermanently(
         `it began a new group on an empty store, but member ${peer} has the old one`,
       );
     } else {
@@ -166,7 +166,7 @@ export class Identity {
   }
 
   // Stops this member and persists the reason, because after a restart it might reach only peers that are unaware of the loss.
-  #stopForGood(loss: string): void {
+  #stopPermanently(loss: string): void {
     const { id } = this.#ports.core;
     this.#current = { ...this.#current, owner: id, loss };
     this.#ports.fail(logLost(id, loss));

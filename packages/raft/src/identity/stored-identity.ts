@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { NodeId } from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { RaftNodeError } from "../errors.ts";
-import { storeMistake } from "../guards/errors.ts";
+import { storeContractError } from "../guards/errors.ts";
 import { decodeJson, encodeJson } from "../internal/json.ts";
 import { logLost } from "../replica/lost-log.ts";
 import { EMPTY_RECORD, type GroupRecord, hasCounters, isGroupRecord } from "./record.ts";
@@ -76,5 +76,5 @@ async function readIdentity(store: RaftStore): Promise<StoredIdentity> {
     const { record } = stored;
     if (isGroupRecord(record)) return { ...stored, record };
   }
-  throw storeMistake("readMetadata gave bytes that this release has not written");
+  throw storeContractError("readMetadata gave bytes that this release has not written");
 }

@@ -11,7 +11,7 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
 });
 
 /** A JavaScript CRC-32 for Node before 20.15, whose zlib has none. */
-export const crc32InScript: Crc32 = (bytes, value = 0) => {
+export const crc32Fallback: Crc32 = (bytes, value = 0) => {
   let crc = ~value;
   for (const byte of bytes) crc = (crc >>> 8) ^ (TABLE[(crc ^ byte) & 0xff] ?? 0);
   return ~crc >>> 0;
@@ -21,4 +21,4 @@ export const crc32InScript: Crc32 = (bytes, value = 0) => {
 const platform: { readonly crc32?: Crc32 } = zlib;
 
 // eslint-disable-next-line n/no-unsupported-features/node-builtins -- where it is missing, ours is used
-export const crc32: Crc32 = platform.crc32 ?? crc32InScript;
+export const crc32: Crc32 = platform.crc32 ?? crc32Fallback;

@@ -7,10 +7,10 @@ import { orAborted } from "../internal/or-aborted.ts";
 import { ADDRESSES_MAX, DIAL_TIMEOUT_MS } from "../limits.ts";
 import { malformed } from "./frames.ts";
 
-/** The dialer sends one frame, and the listener answers with one: JSON of {@link Page}. */
+/** The dialer sends one frame, and the listener answers with one: JSON of {@link AddressBookMessage}. */
 export const ADDRESS_PROTOCOL = "raft-addresses/1";
 
-interface Page {
+interface AddressBookMessage {
   readonly from: NodeId;
   readonly to: number;
   readonly addresses: readonly (readonly [id: number, address: Address])[];
@@ -28,7 +28,7 @@ export interface ExchangePorts {
 export class AddressExchange {
   readonly #book: AddressBook;
   /** Reported addresses that differ from those in the book. */
-  readonly #hearsay: AddressBook;
+  readonly #unverified: AddressBook;
   readonly #ports: ExchangePorts;
   /** Abort controllers of the running exchanges. */
   readonly #running = new Set<AbortController>();
@@ -37,7 +37,7 @@ export class AddressExchange {
 
   constructor(book: AddressBook, ports: ExchangePorts) {
     this.#book = book;
-    this.#hearsay = createAddressBook(book.id);
+    this.#unverified = createAddressBook(book.id);
     this.#ports = ports;
   }
 
@@ -54,12 +54,12 @@ export class AddressExchange {
     const known = this.#book.get(id);
     if (known === undefined) this.#book.set(id, address);
     else if (known.host !== address.host || known.port !== address.port)
-      this.#hearsay.set(id, address);
+      this.#unverified.set(id, address);
   }
 
   /** Tries a member's fallback address, if one was reported. If the member is there, its response corrects the book. */
   search(peer: NodeId): void {
-    const address = this.#hearsay.get(peer);
+    const address = this.#unverified.get(peer);
     if (address !== undefined) this.#dial(peer, address);
   }
 
@@ -110,7 +110,7 @@ export class AddressExchange {
   }
 
   #send(connection: PeerConnection, to: number): Promise<void> {
-    const page: Page = { from: this.#book.id, to, addresses: this.#book.entries() };
+    const page: AddressBookMessage = { from: this.#book.id, to, addresses: this.#book.entries() };
     return connection.send(new TextEncoder().encode(JSON.stringify(page)));
   }
 
@@ -118,7 +118,9 @@ export class AddressExchange {
   async #receive(connection: PeerConnection): Promise<number> {
     const book = this.#book;
     for await (const frame of connection.frames) {
-      const { from, to, addresses } = JSON.parse(new TextDecoder().decode(frame)) as Page;
+      const { from, to, addresses } = JSON.parse(
+        new TextDecoder().decode(frame),
+      ) as AddressBookMessage;
       if (to !== book.id || addresses.length > ADDRESSES_MAX || !addresses.every(isEntry)) break;
       connection.checkMember?.(from);
       for (const [id, address] of addresses) {

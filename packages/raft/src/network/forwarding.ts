@@ -23,13 +23,13 @@ export interface ForwardRequest {
 }
 
 /** The index at which the leader appended a proposal, or why it did not and never will. */
-export type ForwardAnswer = number | "not-leader" | "overloaded";
+export type ForwardResponse = number | "not-leader" | "overloaded";
 
 /** Passes a proposal to the leader's log, and calls `onAnswer` once. */
-export type Offer = (
+export type ProposalHandler = (
   data: Uint8Array,
   term: number,
-  onAnswer: (answer: ForwardAnswer) => void,
+  onAnswer: (answer: ForwardResponse) => void,
 ) => void;
 
 const READY = 1;
@@ -43,7 +43,7 @@ const OVERLOADED = 3;
 export async function serveForwarding(
   connection: PeerConnection,
   frames: AsyncIterator<Uint8Array>,
-  offer: Offer,
+  offer: ProposalHandler,
 ): Promise<void> {
   await connection.send(Uint8Array.of(READY));
   for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
@@ -59,7 +59,7 @@ export async function serveForwarding(
 /** Dependencies of a {@link ForwardLink}. */
 export interface ForwardLinkPorts extends Pick<LinkPorts, "options" | "reports"> {
   readonly onReady: () => void;
-  readonly onAnswer: (id: number, answer: ForwardAnswer) => void;
+  readonly onAnswer: (id: number, answer: ForwardResponse) => void;
 }
 
 /** A connection for forwarding proposals to a leader. It never reconnects or retries. */
@@ -141,7 +141,7 @@ function decodeRequest(frame: Uint8Array): ForwardRequest {
   return { term: getU64(viewOf(header), 0), firstId: getU64(viewOf(header), 8), proposals };
 }
 
-function encodeAnswer(id: number, answer: ForwardAnswer): Uint8Array {
+function encodeAnswer(id: number, answer: ForwardResponse): Uint8Array {
   const frame = new Uint8Array(ANSWER_BYTES);
   const isAppended = typeof answer === "number";
   frame[0] = isAppended ? APPENDED : answer === "overloaded" ? OVERLOADED : NOT_LEADER;
@@ -150,7 +150,7 @@ function encodeAnswer(id: number, answer: ForwardAnswer): Uint8Array {
   return frame;
 }
 
-function decodeAnswer(frame: Uint8Array): readonly [id: number, answer: ForwardAnswer] {
+function decodeAnswer(frame: Uint8Array): readonly [id: number, answer: ForwardResponse] {
   if (frame.byteLength === ANSWER_BYTES) {
     const id = getU64(viewOf(frame), 1);
     if (frame[0] === APPENDED) return [id, getU64(viewOf(frame), 9)];

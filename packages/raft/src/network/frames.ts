@@ -94,14 +94,14 @@ export function splitFrame(received: Uint8Array): readonly Uint8Array[] {
 }
 
 /** The notice (a `verdict` frame) that tells a node that it is not a member. @sealed */
-export interface Verdict {
+export interface NonMemberNotice {
   /** Index of the last entry that the peer has applied. */
   readonly index: LogIndex;
   /** Whether the peer has seen the removal of the node. */
   readonly wasRemoved: boolean;
 }
 
-export function encodeVerdict({ index, wasRemoved }: Verdict): Uint8Array {
+export function encodeNonMemberNotice({ index, wasRemoved }: NonMemberNotice): Uint8Array {
   const frame = new Uint8Array(VERDICT_BYTES);
   frame[0] = wasRemoved ? VERDICT_REMOVED : VERDICT_NO_MEMBER;
   setU64(viewOf(frame), 1, index);
@@ -109,7 +109,7 @@ export function encodeVerdict({ index, wasRemoved }: Verdict): Uint8Array {
 }
 
 /** @throws RaftNodeError `protocol`. */
-export function decodeVerdict(frame: Uint8Array): Verdict {
+export function decodeNonMemberNotice(frame: Uint8Array): NonMemberNotice {
   const wasRemoved = frame[0] === VERDICT_REMOVED;
   if (frame.byteLength !== VERDICT_BYTES || !(wasRemoved || frame[0] === VERDICT_NO_MEMBER)) {
     throw malformed("invalid verdict");

@@ -10,9 +10,9 @@ import {
   RAFT_PROTOCOL,
   SNAPSHOT_PROTOCOL,
 } from "./connection.ts";
-import { type Offer, serveForwarding } from "./forwarding.ts";
-import { decodeHello, decodeMessages, encodeVerdict, protocolError } from "./frames.ts";
-import type { Hello, Verdict } from "./frames.ts";
+import { type ProposalHandler, serveForwarding } from "./forwarding.ts";
+import { decodeHello, decodeMessages, encodeNonMemberNotice, protocolError } from "./frames.ts";
+import type { Hello, NonMemberNotice } from "./frames.ts";
 import { type MemberService, serveMemberRequest } from "./member-requests.ts";
 import { firstFrame } from "./peer-link.ts";
 import { type PeerReport, type ReportExchange, unwrapReport } from "./report.ts";
@@ -34,9 +34,9 @@ export interface InboundPorts {
   /** Handles a frame of messages. Resolves when the node can accept more. @throws if the messages are invalid. */
   readonly onMessages: (frame: InboundFrame) => Promise<void>;
   /** Returns the non-member notice for a peer that is not a member; undefined for a member. */
-  readonly verdictOn: (peer: NodeId) => Verdict | undefined;
+  readonly nonMemberNoticeFor: (peer: NodeId) => NonMemberNotice | undefined;
   readonly reports: ReportExchange;
-  readonly offer: Offer;
+  readonly offer: ProposalHandler;
   readonly snapshots: SnapshotReceiverPorts["snapshots"];
 }
 
@@ -91,8 +91,8 @@ export class Inbound {
   }
 
   /** Notifies peers that are no longer members. Called after a membership change. */
-  refreshVerdicts(): void {
-    for (const caller of this.#messagePeers) this.#updateVerdict(caller);
+  notifyNonMembers(): void {
+    for (const caller of this.#messagePeers) this.#notifyIfNonMember(caller);
   }
 
   destroy(): void {
@@ -108,7 +108,7 @@ export class Inbound {
       if (first.done !== true) {
         const hello = decodeHello(first.value);
         this.#checkMember(connection, hello.from);
-        this.#makeRoom(connection, hello.from);
+        this.#evictOldestConnection(connection, hello.from);
         if (this.#ports.options.formerIds.includes(hello.to)) {
           await this.#dismiss(connection, hello.from);
         } else {
@@ -135,7 +135,7 @@ export class Inbound {
   }
 
   // Enforces the per-peer connection limit by closing the oldest: a member that dials again has lost its earlier connections.
-  #makeRoom(connection: PeerConnection, from: NodeId): void {
+  #evictOldestConnection(connection: PeerConnection, from: NodeId): void {
     this.#connections.set(connection, from);
     const own = [...this.#connections].filter(([, peer]) => peer === from);
     if (own.length > INBOUND_CONNECTIONS_PER_PEER_MAX) own[0]?.[0].destroy();
@@ -154,9 +154,9 @@ export class Inbound {
 
   // Turns away a peer from a group that this node formerly belonged to. None of its messages may reach the current group.
   async #dismiss(connection: PeerConnection, from: NodeId): Promise<void> {
-    const verdict = this.#ports.verdictOn(from);
+    const verdict = this.#ports.nonMemberNoticeFor(from);
     if (verdict === undefined || connection.protocol !== RAFT_PROTOCOL) return;
-    await connection.send(encodeVerdict({ ...verdict, wasRemoved: true }));
+    await connection.send(encodeNonMemberNotice({ ...verdict, wasRemoved: true }));
   }
 
   async #read(
@@ -174,13 +174,15 @@ export class Inbound {
       case FORWARD_PROTOCOL:
         await serveForwarding(connection, frames, (data, term, onAnswer) => {
           // A removed member would never see the result.
-          if (this.#ports.verdictOn(from) === undefined) this.#ports.offer(data, term, onAnswer);
+          if (this.#ports.nonMemberNoticeFor(from) === undefined)
+            this.#ports.offer(data, term, onAnswer);
           else onAnswer("not-leader");
         });
         return;
       case MEMBERS_PROTOCOL: {
         // A removed member may not change the membership.
-        if (this.#memberService === undefined || this.#ports.verdictOn(from) !== undefined) return;
+        if (this.#memberService === undefined || this.#ports.nonMemberNoticeFor(from) !== undefined)
+          return;
         const { clock } = this.#ports.options;
         await serveMemberRequest(
           connection,
@@ -221,7 +223,7 @@ export class Inbound {
         if (!caller.isAdmitted) continue;
         const messages = report === undefined ? all : all.slice(1);
         await this.#ports.onMessages({ from, messages, byteLength: next.value.byteLength });
-        this.#updateVerdict(caller);
+        this.#notifyIfNonMember(caller);
       }
     } finally {
       this.#messagePeers.delete(caller);
@@ -240,19 +242,19 @@ export class Inbound {
   }
 
   // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new leader whose addition is not yet known here. A peer that disconnects on this notice thus still delivers one frame per connection.
-  #updateVerdict(caller: MessagePeer): void {
+  #notifyIfNonMember(caller: MessagePeer): void {
     if (!caller.isAdmitted) return;
-    const verdict = this.#ports.verdictOn(caller.from);
+    const verdict = this.#ports.nonMemberNoticeFor(caller.from);
     if (verdict === undefined || verdict.index <= caller.verdictIndex || caller.isSendingVerdict)
       return;
     void this.#sendVerdict(caller, verdict);
   }
 
-  async #sendVerdict(caller: MessagePeer, verdict: Verdict): Promise<void> {
+  async #sendVerdict(caller: MessagePeer, verdict: NonMemberNotice): Promise<void> {
     caller.verdictIndex = verdict.index;
     caller.isSendingVerdict = true;
     try {
-      await caller.connection.send(encodeVerdict(verdict));
+      await caller.connection.send(encodeNonMemberNotice(verdict));
     } catch (error) {
       this.#ports.options.logger.debug("could not inform a removed member", { error });
     }

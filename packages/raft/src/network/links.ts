@@ -1,13 +1,13 @@
 import { type LinkPorts, PeerLink } from "./peer-link.ts";
 import type { Message, NodeId } from "@waggle/raft-core";
-import { CommitNotices } from "./commit-notices.ts";
+import { CommitCoalescer } from "./commit-coalescer.ts";
 import { type Lane, laneOf } from "./lanes.ts";
 
 type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 
 /** Outgoing connections: one link per peer and lane (`bulk` for entries, `prompt` for latency-sensitive messages). A link connects when it has a message to send. */
 export class PeerLinks {
-  readonly notices: CommitNotices;
+  readonly coalescer: CommitCoalescer;
   readonly #ports: LinkPorts;
   readonly #links = new Map<NodeId, PeerLanes>();
   /** Links to former members that still send queued messages. */
@@ -15,7 +15,7 @@ export class PeerLinks {
 
   constructor(ports: LinkPorts) {
     this.#ports = ports;
-    this.notices = new CommitNotices(ports.options.clock, (message) => {
+    this.coalescer = new CommitCoalescer(ports.options.clock, (message) => {
       this.#linksTo(message.to)[laneOf(message)].send(message);
     });
   }
@@ -30,7 +30,7 @@ export class PeerLinks {
   }
 
   send(message: Message): void {
-    this.notices.send(message);
+    this.coalescer.send(message);
   }
 
   /** Asks a peer whether this node is a member. The peer responds only if this node is not a member. */
@@ -50,7 +50,7 @@ export class PeerLinks {
 
   /** Closes the links to nodes that are not in `members`. */
   retainMembers(members: ReadonlySet<NodeId>): void {
-    this.notices.flush();
+    this.coalescer.flush();
     for (const [peer, links] of this.#links) {
       if (members.has(peer)) continue;
       this.#links.delete(peer);
@@ -62,12 +62,12 @@ export class PeerLinks {
   }
 
   async close(): Promise<void> {
-    this.notices.flush();
+    this.coalescer.flush();
     await Promise.all(this.#all().map((link) => link.close()));
   }
 
   destroy(): void {
-    this.notices.clear();
+    this.coalescer.clear();
     for (const link of this.#all()) link.destroy();
     this.#links.clear();
   }

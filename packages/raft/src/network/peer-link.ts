@@ -15,7 +15,12 @@ import {
   REDIAL_MS_MIN,
   REFUSED_REDIAL_MS,
 } from "../limits.ts";
-import { decodeVerdict, encodeHello, encodeMessages, type Verdict } from "./frames.ts";
+import {
+  decodeNonMemberNotice,
+  encodeHello,
+  encodeMessages,
+  type NonMemberNotice,
+} from "./frames.ts";
 import { decodeReport, type ReportExchange, wrapReport } from "./report.ts";
 
 /** Dependencies of a link. */
@@ -25,7 +30,7 @@ export interface LinkPorts {
   /** Messages to the peer were lost. */
   readonly onUnreachable: (peer: NodeId) => void;
   /** The peer reports that this node is not a member. */
-  readonly onVerdict: (peer: NodeId, verdict: Verdict) => void;
+  readonly onNonMemberNotice: (peer: NodeId, verdict: NonMemberNotice) => void;
 }
 
 /**
@@ -179,11 +184,11 @@ export class PeerLink {
 
   // Reads the peer's responses. They are rare, but a closed connection is only detected while reading.
   async #readAnswers(connection: PeerConnection): Promise<void> {
-    const { reports, onVerdict } = this.#ports;
+    const { reports, onNonMemberNotice: onVerdict } = this.#ports;
     try {
       for await (const frame of connection.frames) {
         const report = decodeReport(frame);
-        if (report === undefined) onVerdict(this.peer, decodeVerdict(frame));
+        if (report === undefined) onVerdict(this.peer, decodeNonMemberNotice(frame));
         else if (reports?.receive(this.peer, report) === false) {
           // Another process has the peer's address. The next dial may find a corrected one.
           this.#redialAt = this.#now() + REFUSED_REDIAL_MS;

@@ -8,7 +8,7 @@ import { type Clock, systemClock } from "../clock.ts";
 import { invalidArgument, RaftNodeError } from "../errors.ts";
 import { ADDRESS_PROTOCOL, AddressExchange } from "./address-exchange.ts";
 import { AddressFile } from "./address-file.ts";
-import { certified } from "./certified.ts";
+import { withCertificateCheck } from "./certificate-check.ts";
 
 /** Options of {@link createPeerTransport}. */
 export interface PeerTransportOptions {
@@ -86,7 +86,9 @@ export function createPeerTransport(
 type Connecting = Pick<PeerTransportOptions, "transport" | "certificateName">;
 
 function bound({ certificateName }: Connecting, connection: Connection): PeerConnection {
-  return certificateName === undefined ? connection : certified(connection, certificateName);
+  return certificateName === undefined
+    ? connection
+    : withCertificateCheck(connection, certificateName);
 }
 
 async function dialMember(

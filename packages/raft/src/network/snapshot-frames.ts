@@ -27,7 +27,7 @@ export interface SnapshotOffer {
 export type SnapshotRefusal = (typeof REFUSALS)[number];
 
 /** The receiver's response. */
-export type SnapshotAnswer =
+export type SnapshotResponse =
   | { readonly type: "go-on"; readonly offset: number }
   | { readonly type: "taken" }
   | { readonly type: "refused"; readonly reason: SnapshotRefusal };
@@ -57,7 +57,7 @@ export function decodeSnapshotOffer(frame: Uint8Array): SnapshotOffer {
   return { byteLength: getU64(viewOf(frame), 0), message };
 }
 
-export function encodeSnapshotAnswer(answer: SnapshotAnswer): Uint8Array {
+export function encodeSnapshotResponse(answer: SnapshotResponse): Uint8Array {
   switch (answer.type) {
     case "refused":
       return new Uint8Array([REFUSED, REFUSALS.indexOf(answer.reason)]);
@@ -73,7 +73,7 @@ export function encodeSnapshotAnswer(answer: SnapshotAnswer): Uint8Array {
 }
 
 /** @throws RaftNodeError `protocol`. */
-export function decodeSnapshotAnswer(frame: Uint8Array): SnapshotAnswer {
+export function decodeSnapshotResponse(frame: Uint8Array): SnapshotResponse {
   if (frame[0] === SEND && frame.byteLength === SEND_BYTES) {
     return { type: "go-on", offset: getU64(viewOf(frame), 1) };
   }

@@ -9,7 +9,7 @@ import { protocolError } from "./frames.ts";
 import {
   decodeSnapshotDigest,
   decodeSnapshotOffer,
-  encodeSnapshotAnswer,
+  encodeSnapshotResponse,
   type SnapshotOffer,
   type SnapshotRefusal,
 } from "./snapshot-frames.ts";
@@ -80,11 +80,11 @@ export class SnapshotReceiver {
         throw protocolError("the sender of the snapshot does not match the connection");
       const reason = await this.#answer(offer, { connection, frames, stall });
       if (reason === undefined) {
-        await connection.send(encodeSnapshotAnswer({ type: "taken" }));
+        await connection.send(encodeSnapshotResponse({ type: "taken" }));
         return;
       }
       logger.warn("refused a snapshot", { from, reason });
-      await connection.send(encodeSnapshotAnswer({ type: "refused", reason }));
+      await connection.send(encodeSnapshotResponse({ type: "refused", reason }));
       // Closing with unread data could make the sender lose the response.
       stall.restart();
       while ((await frames.next()).done !== true);
@@ -154,7 +154,7 @@ export class SnapshotReceiver {
     });
     void transfer.ended.promise.then(() => record.end("failed"));
     try {
-      await connection.send(encodeSnapshotAnswer({ type: "go-on", offset }));
+      await connection.send(encodeSnapshotResponse({ type: "go-on", offset }));
       while (stage.byteLength < byteLength) {
         const chunk = await nextFrame(frames);
         if (chunk.byteLength === 0 || stage.byteLength + chunk.byteLength > byteLength) {

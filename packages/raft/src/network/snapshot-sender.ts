@@ -11,7 +11,7 @@ import { isCode } from "../internal/is-code.ts";
 import { orAborted } from "../internal/or-aborted.ts";
 import { FRAME_BYTES_TARGET, SNAPSHOT_REFUSED_RETRY_MS, SNAPSHOT_SENDS_MAX } from "../limits.ts";
 import {
-  decodeSnapshotAnswer,
+  decodeSnapshotResponse,
   encodeSnapshotDigest,
   encodeSnapshotOffer,
 } from "./snapshot-frames.ts";
@@ -188,7 +188,7 @@ export class SnapshotSender {
 async function nextAnswer(answers: AsyncIterator<Uint8Array>): Promise<number | undefined> {
   const next = await answers.next();
   if (next.done === true) throw protocolError("the peer closed the connection during the snapshot");
-  const answer = decodeSnapshotAnswer(next.value);
+  const answer = decodeSnapshotResponse(next.value);
   switch (answer.type) {
     case "go-on":
       return answer.offset;

@@ -5,7 +5,7 @@ import type { GuardedMachine } from "../guards/machine.ts";
 import { RaftNodeError } from "../errors.ts";
 import { withSnapshot } from "../guards/store.ts";
 import { Watchdog } from "../guards/watchdog.ts";
-import { APPLY_BATCH_BYTES, APPLY_BATCH_ENTRIES_MAX, APPLY_TURN_MS } from "../limits.ts";
+import { APPLY_BATCH_BYTES, APPLY_BATCH_ENTRIES_MAX, APPLY_SLICE_MS } from "../limits.ts";
 import { StateHashes } from "./state-hashes.ts";
 
 /** Index of the snapshot from which every group starts. It is the empty state and is never restored. */
@@ -170,7 +170,7 @@ export class Applier {
 
   async #feed(entries: readonly Entry[]): Promise<readonly unknown[]> {
     const { options, stateMachine } = this.#ports;
-    if (options.clock.now() - this.#turnStartMs >= APPLY_TURN_MS) {
+    if (options.clock.now() - this.#turnStartMs >= APPLY_SLICE_MS) {
       await new Promise<void>((resolve) => options.soon(resolve));
       this.#turnStartMs = options.clock.now();
     }

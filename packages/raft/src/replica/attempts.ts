@@ -1,12 +1,12 @@
 import type { ProposalPlace } from "../errors.ts";
-import type { ForwardAnswer } from "../network/forwarding.ts";
+import type { ForwardResponse } from "../network/forwarding.ts";
 import type { AppliedBatch, AppliedResult } from "./applier.ts";
 import type { Applied } from "./proposals.ts";
 import { crc32 } from "../internal/crc32.ts";
 import { UNANSWERED_ENTRIES_MAX } from "../limits.ts";
 
 /** The outcome of an attempt. `unknown`: it may have been applied. Any other string means that it was not applied and never will be. */
-export type AttemptOutcome = Applied | "unknown" | "lost" | Exclude<ForwardAnswer, number>;
+export type AttemptOutcome = Applied | "unknown" | "lost" | Exclude<ForwardResponse, number>;
 
 /** A proposal that was sent to the leader of a term. */
 export interface Attempt {
@@ -32,7 +32,7 @@ interface Recent extends Pick<AppliedResult, "index" | "term" | "result"> {
  * - Without a response, it is lost if no entry of its term with the same checksum was applied since it was sent.
  *   Otherwise the outcome is unknown, because that entry may be an equal proposal of someone else.
  */
-export class Attempts {
+export class SubmitAttempts {
   /** Attempts that await the leader's response, by ID, oldest first. */
   readonly #unanswered = new Map<number, Attempt>();
   /** Attempts with a known log position, keyed by {@link keyOf}. */
@@ -51,7 +51,7 @@ export class Attempts {
     else this.#placed.delete(keyOf(place));
   }
 
-  answered(id: number, answer: ForwardAnswer): void {
+  answered(id: number, answer: ForwardResponse): void {
     const attempt = this.#unanswered.get(id);
     if (attempt === undefined) return;
     if (typeof answer !== "number") {

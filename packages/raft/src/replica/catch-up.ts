@@ -119,7 +119,10 @@ function progressOf(replica: Replica, id: NodeId): ReplicationProgress {
   if (peer === undefined) {
     throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
   }
-  if (replica.commits.removalDetector.isStranger(id) || replica.identity.foreignPeers.has(id)) {
+  if (
+    replica.commits.removalDetector.isForeignLearner(id) ||
+    replica.identity.foreignPeers.has(id)
+  ) {
     const message = `node ${id} has the log of another group, and gets no vote. Remove it, and add a node with a new id, an empty store and no bootstrap`;
     throw new RaftNodeError("unsupported-change", message);
   }

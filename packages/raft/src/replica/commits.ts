@@ -11,7 +11,7 @@ import {
 import type { EventHub } from "../events.ts";
 import type { Identity } from "../identity/identity.ts";
 import type { LogPosition } from "../recovery.ts";
-import type { Verdict } from "../network/frames.ts";
+import type { NonMemberNotice } from "../network/frames.ts";
 import { confChangeOf } from "@waggle/raft-core/codec";
 import type { Inbound } from "../network/inbound.ts";
 import { EMPTY_STATE_INDEX } from "./applier.ts";
@@ -20,12 +20,12 @@ import type { Inbox } from "./inbox.ts";
 import { membersOf } from "./members.ts";
 import type { ProposePorts } from "./propose.ts";
 import type { Reads } from "./reads.ts";
-import { wasRemoved } from "./refusals.ts";
+import { removedError } from "./call-errors.ts";
 import { RemovalDetector } from "./removal-detector.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
-/** Dependencies of {@link Commits}. */
-export interface CommitsPorts extends ProposePorts {
+/** Dependencies of {@link CommitHandler}. */
+export interface CommitHandlerPorts extends ProposePorts {
   readonly events: EventHub;
   readonly identity: Identity;
   readonly reports: { push(): void };
@@ -36,16 +36,16 @@ export interface CommitsPorts extends ProposePorts {
 }
 
 /** Passes committed entries and installed snapshots to the applier. Their membership changes take effect immediately. */
-export class Commits {
+export class CommitHandler {
   readonly removalDetector: RemovalDetector;
-  readonly #replica: CommitsPorts;
+  readonly #replica: CommitHandlerPorts;
   readonly #durableMembers: DurableMembers;
   #confState: ConfState;
   #membersAt: LogPosition;
   #queuedIndex: LogIndex;
   #durableTerm: number;
 
-  constructor(replica: CommitsPorts) {
+  constructor(replica: CommitHandlerPorts) {
     const { core, options, leadership, inbox, links, reads, events } = replica;
     const { confState, applied, commit, term } = core.status();
     this.#replica = replica;
@@ -62,7 +62,7 @@ export class Commits {
         probeMembership: (peer) => links.probeMembership(peer),
         onRemoved: (index) => {
           options.logger.info("this node was removed from its group", { index });
-          reads.stop(wasRemoved());
+          reads.stop(removedError());
           events.emit({ type: "removed", index });
         },
       },
@@ -125,14 +125,14 @@ export class Commits {
   /** Handles a completed write. */
   written(request: StorageAppend): void {
     this.#durableTerm = request.hardState?.term ?? this.#durableTerm;
-    if (this.#durableMembers.written(request)) this.#replica.inbound.refreshVerdicts();
+    if (this.#durableMembers.written(request)) this.#replica.inbound.notifyNonMembers();
     if (request.snapshot !== undefined) this.#restore(request.snapshot.metadata);
   }
 
   /** Returns the notice for a peer that is not a member. There is none until the current membership is durable. */
-  verdictOn(peer: NodeId): Verdict | undefined {
+  nonMemberNoticeFor(peer: NodeId): NonMemberNotice | undefined {
     return this.#durableMembers.areDurable
-      ? this.removalDetector.verdictOn(peer, this.#queuedIndex)
+      ? this.removalDetector.nonMemberNoticeFor(peer, this.#queuedIndex)
       : undefined;
   }
 
@@ -142,7 +142,7 @@ export class Commits {
     proposals.onLeadershipLost(this.#queuedIndex);
     this.#queuedIndex = metadata.index;
     this.#setMembers(metadata, metadata.confState, undefined);
-    inbound.refreshVerdicts();
+    inbound.notifyNonMembers();
     applier.restore(metadata);
   }
 

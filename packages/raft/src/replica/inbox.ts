@@ -90,7 +90,7 @@ export class Inbox {
   }
 
   #admit(message: Message): void {
-    if (this.#replica.state !== "running" || this.#isTooMuch(message)) return;
+    if (this.#replica.state !== "running" || this.#exceedsBacklog(message)) return;
     // Only a member with a log becomes a voter, so one that receives a vote request without a log has lost it.
     const asksForVote = message.type === "vote" || message.type === "pre-vote";
     if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
@@ -101,7 +101,7 @@ export class Inbox {
   }
 
   // Whether to drop a message because of the backlog. Responses to heartbeats and empty appends wait for the disk too.
-  #isTooMuch(message: Message): boolean {
+  #exceedsBacklog(message: Message): boolean {
     if (message.type !== "append") return false;
     const { writer, applier, options } = this.#replica;
     if (writer.pendingRequests >= FOLLOWER_WRITES_MAX) return true;

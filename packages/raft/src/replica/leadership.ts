@@ -61,7 +61,7 @@ export class Leadership {
   }
 
   /** Campaigns immediately if this node is the only voter, since it cannot disrupt anyone. */
-  campaignAlone({ voters, votersOutgoing }: ConfState): void {
+  campaignIfSoleVoter({ voters, votersOutgoing }: ConfState): void {
     const { core } = this.#ports;
     const isAlone = voters.length === 1 && voters[0] === core.id && votersOutgoing.length === 0;
     const isIdle = this.#leader === NO_NODE && core.status().role === "follower";

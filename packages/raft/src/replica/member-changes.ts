@@ -7,7 +7,7 @@ import { CHANGE_TIMEOUT_MS } from "../limits.ts";
 import { checkCall } from "./call.ts";
 import { notCaughtUp, untilCaughtUp } from "./catch-up.ts";
 import { membersOf, quorumOf } from "./members.ts";
-import { placeOf } from "./propose.ts";
+import { appendAndLocate } from "./propose.ts";
 
 /** Adds a learner. Does nothing if the node is a learner or voter. */
 export async function addLearner(
@@ -21,7 +21,7 @@ export async function addLearner(
 }
 
 /** Plans the addition of a learner. The ID of a removed member is rejected, because the new node would find that removal and stop. */
-export function planLearner(replica: Replica, { id, context }: NewMember): Plan {
+export function planLearner(replica: Replica, { id, context }: NewMember): MembershipChangePlan {
   if (id in replica.identity.record.removed) {
     const message = `member ${id} was removed, and an id cannot be used again. Nothing has changed. Start the member with a new id and an empty store`;
     throw new RaftNodeError("unsupported-change", message);
@@ -113,7 +113,7 @@ export function checkQuorum(replica: Replica, voters: readonly NodeId[], when: s
 }
 
 /** A membership change. Several changes at once use a joint configuration. */
-export type Plan = Pick<ConfChange, "changes" | "context">;
+export type MembershipChangePlan = Pick<ConfChange, "changes" | "context">;
 
 /**
  * Proposes the change that `plan` returns, once no other change is in flight. Waits until it is applied and a joint
@@ -123,7 +123,7 @@ export type Plan = Pick<ConfChange, "changes" | "context">;
 export async function changeMembers(
   replica: Replica,
   options: CallOptions,
-  plan: (confState: ConfState) => Plan | undefined,
+  plan: (confState: ConfState) => MembershipChangePlan | undefined,
 ): Promise<ConfState> {
   const { clock } = replica.options;
   const deadlineMs = clock.now() + CHANGE_TIMEOUT_MS;
@@ -150,9 +150,9 @@ export async function changeMembers(
 }
 
 /** Returns undefined while another change is in flight. */
-function tryPropose(replica: Replica, plan: Plan): Promise<unknown> | undefined {
+function tryPropose(replica: Replica, plan: MembershipChangePlan): Promise<unknown> | undefined {
   try {
-    const place = placeOf(replica.core, () => {
+    const place = appendAndLocate(replica.core, () => {
       replica.core.proposeConfChange({ transition: "auto", ...plan });
     });
     return replica.proposals.track(place);

@@ -1,7 +1,7 @@
 import { type ConfState, NO_NODE, type NodeId } from "@waggle/raft-core";
 import type { CallOptions } from "../node.ts";
 import type { Replica } from "./replica.ts";
-import { atMost } from "../clock.ts";
+import { waitWithTimeout } from "../clock.ts";
 import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { orAborted } from "../internal/or-aborted.ts";
@@ -92,7 +92,7 @@ export class MemberForwarder {
         await orAborted(replica.turn(), signal, abortedInFlight);
       }
       // The change itself may have ended this node or the leadership, just before the response arrives.
-      if (attempt.isSent) await atMost(clock, electionTicks * tickMs, talk);
+      if (attempt.isSent) await waitWithTimeout(clock, electionTicks * tickMs, talk);
       return attempt.outcome ?? failure();
     } finally {
       this.#attempts -= 1;

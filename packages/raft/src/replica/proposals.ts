@@ -3,10 +3,10 @@ import type { RaftNodeLimits } from "../options.ts";
 import type { Recorder } from "../telemetry/recorder.ts";
 import { type ProposalPlace, RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import { wasStopped, whyStopped } from "./refusals.ts";
+import { stoppedError, whyStopped } from "./call-errors.ts";
 
 /** The position of an entry in the log. */
-export interface Place extends ProposalPlace {
+export interface EntryPosition extends ProposalPlace {
   readonly term: Term;
 }
 
@@ -25,8 +25,8 @@ interface Pending {
   /** Time from the recorder. */
   readonly proposedMs: number;
   /** Set once Raft accepted it. */
-  place: Place | undefined;
-  onPlaced: ((place: Place) => void) | undefined;
+  place: EntryPosition | undefined;
+  onPlaced: ((place: EntryPosition) => void) | undefined;
 }
 
 /**
@@ -84,7 +84,7 @@ export class Proposals {
   add(
     data: Uint8Array,
     signal: AbortSignal | undefined,
-    onPlaced?: (place: Place) => void,
+    onPlaced?: (place: EntryPosition) => void,
   ): Promise<Applied> {
     if (this.#isHeld) {
       const reason = "leadership is being handed over";
@@ -103,7 +103,7 @@ export class Proposals {
   }
 
   /** Tracks an entry that Raft has already accepted. */
-  track(place: Place): Promise<Applied> {
+  track(place: EntryPosition): Promise<Applied> {
     const { promise, pending } = this.#open(new Uint8Array(0), undefined);
     this.#trackInFlight(pending, place);
     return promise;
@@ -113,7 +113,7 @@ export class Proposals {
    * Passes all queued proposals to `take`, which returns the position of the first one. If it throws, all of them are
    * refused.
    */
-  flush(take: (data: readonly Uint8Array[]) => Place): void {
+  flush(take: (data: readonly Uint8Array[]) => EntryPosition): void {
     const waiting = this.#waiting.filter(({ isSettled }) => !isSettled());
     this.#waiting = [];
     if (waiting.length === 0) return;
@@ -170,7 +170,7 @@ export class Proposals {
   stop(cause?: unknown): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const { settle } of waiting) settle(wasStopped(cause));
+    for (const { settle } of waiting) settle(stoppedError(cause));
     for (const { settle, place } of this.#inFlight.values()) {
       const details = { outcome: "unknown", place, cause } as const;
       settle(new RaftNodeError("stopped-in-flight", whyStopped(cause), details));
@@ -187,7 +187,7 @@ export class Proposals {
   }
 
   /** Sets the position of an accepted proposal and tracks it until that entry is applied. */
-  #trackInFlight(pending: Pending, place: Place): void {
+  #trackInFlight(pending: Pending, place: EntryPosition): void {
     pending.place = place;
     this.#inFlight.set(place.index, pending);
     pending.onPlaced?.(place);

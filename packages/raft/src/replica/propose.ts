@@ -1,13 +1,13 @@
 import type { RaftCore } from "@waggle/raft-core";
-import type { Offer } from "../network/forwarding.ts";
+import type { ProposalHandler } from "../network/forwarding.ts";
 import type { PeerLinks } from "../network/links.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { Applier } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
-import type { Applied, Place, Proposals } from "./proposals.ts";
+import type { Applied, EntryPosition, Proposals } from "./proposals.ts";
 import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
-import { refusalOf } from "./refusals.ts";
+import { toNodeError } from "./call-errors.ts";
 import type { ReplicaState } from "./state.ts";
 
 /** Dependencies for proposing. */
@@ -27,7 +27,7 @@ export function propose(
   replica: ProposePorts,
   data: Uint8Array,
   signal?: AbortSignal,
-  onPlaced?: (place: Place) => void,
+  onPlaced?: (place: EntryPosition) => void,
 ): Promise<Applied> {
   const { leadership, applier } = replica;
   // A cheap check, because this runs for every proposal. Raft refuses proposals that pass it wrongly.
@@ -42,12 +42,15 @@ export function propose(
 }
 
 /** Creates the handler for proposals from `submit`. Each gets a log position in the given term, or is rejected. */
-export function createOffer(replica: ProposePorts, origin: "self" | "peer"): Offer {
+export function createProposalHandler(
+  replica: ProposePorts,
+  origin: "self" | "peer",
+): ProposalHandler {
   return (data, term, onAnswer) => {
     let isPlaced = false;
-    const onPlaced = ({ index }: Place): void => {
+    const onPlaced = ({ index }: EntryPosition): void => {
       isPlaced = true;
-      if (origin === "peer") replica.links.notices.awaited(index);
+      if (origin === "peer") replica.links.coalescer.awaited(index);
       onAnswer(index);
     };
     const run = async (): Promise<void> => {
@@ -61,12 +64,12 @@ export function createOffer(replica: ProposePorts, origin: "self" | "peer"): Off
 }
 
 /** Calls `append`, which proposes to the core, and returns the position of the first new entry. @throws RaftNodeError. */
-export function placeOf(core: RaftCore, append: () => void): Place {
+export function appendAndLocate(core: RaftCore, append: () => void): EntryPosition {
   const { lastIndex, term } = core.status();
   try {
     append();
   } catch (error) {
-    throw refusalOf(error);
+    throw toNodeError(error);
   }
   return { index: lastIndex + 1, term };
 }

@@ -1,4 +1,4 @@
-import { atMost, type Clock } from "../clock.ts";
+import { waitWithTimeout, type Clock } from "../clock.ts";
 import type { Message, RaftCore, SnapshotMessage, SnapshotMetadata } from "@waggle/raft-core";
 import type { RaftStore, SnapshotStage } from "@waggle/raft-storage";
 import { assert } from "../internal/assert.ts";
@@ -97,7 +97,7 @@ export class ReceivedSnapshots {
       } catch (error) {
         if (!isCode(error, "disk-full") || !isRunning()) throw error;
         options.logger.warn("the disk is full: waiting to install a snapshot", { error });
-        await atMost(options.clock, DISK_FULL_RETRY_MS, this.#stopped.promise);
+        await waitWithTimeout(options.clock, DISK_FULL_RETRY_MS, this.#stopped.promise);
       }
     }
     this.#waiting = undefined;

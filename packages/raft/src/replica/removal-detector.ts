@@ -1,5 +1,5 @@
 import type { ConfState, LogIndex, NodeId } from "@waggle/raft-core";
-import type { Verdict } from "../network/frames.ts";
+import type { NonMemberNotice } from "../network/frames.ts";
 import { FORMER_MEMBERS_MAX } from "../limits.ts";
 import { hasQuorum, membersOf } from "./members.ts";
 
@@ -44,7 +44,7 @@ export class RemovalDetector {
   /** Peers that reported the removal of this node. */
   readonly #confirmedBy = new Set<NodeId>();
   /** Learners that seem to have the log of another group. */
-  readonly #strangers = new Set<NodeId>();
+  readonly #foreignLearners = new Set<NodeId>();
   #ticks = 0;
 
   constructor(
@@ -83,14 +83,14 @@ export class RemovalDetector {
    * The response to a peer's probe; undefined if the peer is a member. `index` is the last entry that is applied here. Also
    * undefined while this node does not know of its own addition.
    */
-  verdictOn(peer: NodeId, index: LogIndex): Verdict | undefined {
+  nonMemberNoticeFor(peer: NodeId, index: LogIndex): NonMemberNotice | undefined {
     if (this.#joinedBy === undefined || this.#members.has(peer)) return undefined;
     return { index, wasRemoved: this.#removedMembers.has(peer) };
   }
 
   /** Whether a learner has a log in which this node should be a member, but is none. */
-  isStranger(peer: NodeId): boolean {
-    return this.#strangers.has(peer);
+  isForeignLearner(peer: NodeId): boolean {
+    return this.#foreignLearners.has(peer);
   }
 
   /** Records that this node was a member at this committed entry. */
@@ -108,7 +108,8 @@ export class RemovalDetector {
     this.#confState = confState;
     this.#members = membersOf(confState);
     for (const member of before) if (!this.#members.has(member)) this.#removedMembers.add(member);
-    for (const peer of this.#strangers) if (!this.#members.has(peer)) this.#strangers.delete(peer);
+    for (const peer of this.#foreignLearners)
+      if (!this.#members.has(peer)) this.#foreignLearners.delete(peer);
     for (const oldest of this.#removedMembers) {
       if (this.#removedMembers.size <= FORMER_MEMBERS_MAX) break;
       this.#removedMembers.delete(oldest);
@@ -118,12 +119,12 @@ export class RemovalDetector {
   }
 
   /** Handles the verdict of a peer that does not count this node as a member. */
-  handleVerdict(peer: NodeId, { index, wasRemoved }: Verdict): void {
+  handleNonMemberNotice(peer: NodeId, { index, wasRemoved }: NonMemberNotice): void {
     const isLater = this.#joinedBy !== undefined && index >= this.#joinedBy;
     if (!wasRemoved && !isLater) return;
     const { voters, votersOutgoing } = this.#confState;
     if (!wasRemoved && !this.isRemoved && ![...voters, ...votersOutgoing].includes(peer)) {
-      if (this.#members.has(peer)) this.#strangers.add(peer);
+      if (this.#members.has(peer)) this.#foreignLearners.add(peer);
       return;
     }
     this.#confirmedBy.add(peer);

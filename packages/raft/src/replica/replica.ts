@@ -20,16 +20,16 @@ import { PeerLinks } from "../network/links.ts";
 import { SnapshotSender } from "../network/snapshot-sender.ts";
 import { type AppliedBatch, Applier } from "./applier.ts";
 import { BatchDelay } from "./batch-delay.ts";
-import { Commits } from "./commits.ts";
-import { DiskWatch } from "./disk-watch.ts";
+import { CommitHandler } from "./commits.ts";
+import { DiskStallDetector } from "./disk-stall-detector.ts";
 import { Inbox } from "./inbox.ts";
 import { Leadership } from "./leadership.ts";
 import { Lease } from "./lease.ts";
 import { Proposals } from "./proposals.ts";
-import { createOffer, placeOf } from "./propose.ts";
+import { createProposalHandler, appendAndLocate } from "./propose.ts";
 import { Reads } from "./reads.ts";
 import { ReceivedSnapshots } from "./received-snapshots.ts";
-import { wasStopped } from "./refusals.ts";
+import { stoppedError } from "./call-errors.ts";
 import { Reports } from "./reports.ts";
 import { Snapshotter } from "./snapshotter.ts";
 import type { ReplicaState } from "./state.ts";
@@ -38,7 +38,7 @@ import { StorageWriter } from "./storage-writer.ts";
 import { Submissions } from "./submissions.ts";
 
 /** Everything that a replica needs to start; the state is already loaded. */
-export interface ReplicaParts {
+export interface ReplicaDependencies {
   readonly options: ResolvedOptions;
   readonly store: RaftStore;
   readonly core: RaftCore;
@@ -69,11 +69,11 @@ export class Replica {
   readonly sender: SnapshotSender;
   readonly inbound: Inbound;
   readonly writer: StorageWriter;
-  readonly disk: DiskWatch;
+  readonly disk: DiskStallDetector;
   readonly inbox: Inbox = new Inbox(this);
   readonly identity: Identity;
   readonly reports: Reports = new Reports(this);
-  readonly commits: Commits;
+  readonly commits: CommitHandler;
   readonly snapshotter: Snapshotter;
   readonly stateCheck: StateCheck = new StateCheck(this);
   readonly #received: ReceivedSnapshots;
@@ -85,11 +85,11 @@ export class Replica {
   #failure: unknown;
   #cancelTick: () => void = () => undefined;
 
-  constructor({ options, core, store, snapshot, identity }: ReplicaParts) {
+  constructor({ options, core, store, snapshot, identity }: ReplicaDependencies) {
     const { reports } = this;
     const onFailed = (error: unknown): void => this.fail(error);
     const schedule = (): void => this.schedule();
-    const offer = createOffer(this, "self");
+    const offer = createProposalHandler(this, "self");
     this.options = options;
     this.core = core;
     this.events.subscribe((event) => options.recorder.event(event));
@@ -120,8 +120,8 @@ export class Replica {
       options,
       reports,
       onUnreachable: (peer) => this.#feed(() => core.reportUnreachable(peer)),
-      onVerdict: (peer, verdict) => {
-        this.#feed(() => this.commits.removalDetector.handleVerdict(peer, verdict));
+      onNonMemberNotice: (peer, verdict) => {
+        this.#feed(() => this.commits.removalDetector.handleNonMemberNotice(peer, verdict));
       },
     });
     this.sender = new SnapshotSender({
@@ -148,9 +148,9 @@ export class Replica {
       onDone: (request) => this.#onWritten(request),
       onFailed,
     });
-    this.commits = new Commits(this);
+    this.commits = new CommitHandler(this);
     this.lease = options.readMode === "lease" ? new Lease(this) : undefined;
-    this.disk = new DiskWatch(this);
+    this.disk = new DiskStallDetector(this);
     this.inbound = this.#createInbound();
   }
 
@@ -159,8 +159,8 @@ export class Replica {
       options: this.options,
       reports: this.reports,
       onMessages: (frame) => this.inbox.receive(frame),
-      verdictOn: (peer) => this.commits.verdictOn(peer),
-      offer: createOffer(this, "peer"),
+      nonMemberNoticeFor: (peer) => this.commits.nonMemberNoticeFor(peer),
+      offer: createProposalHandler(this, "peer"),
       snapshots: this.#received,
     });
   }
@@ -208,7 +208,7 @@ export class Replica {
     this.inbound.destroy();
     this.#received.destroy();
     this.sender.destroy();
-    this.reads.stop(wasStopped(this.#failure));
+    this.reads.stop(stoppedError(this.#failure));
     this.#turnEnd.resolve(undefined);
   }
 
@@ -254,7 +254,7 @@ export class Replica {
     // After a loss of leadership, proposals are refused immediately. So none waits into a later term.
     const isProposing = this.proposals.hasInFlight && this.leadership.term !== undefined;
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
-      this.proposals.flush((data) => placeOf(this.core, () => this.core.propose(data)));
+      this.proposals.flush((data) => appendAndLocate(this.core, () => this.core.propose(data)));
     }
     const leased = this.reads.hasWaiting ? this.lease?.readIndex() : undefined;
     if (leased !== undefined) this.reads.confirmWaiting(leased, this.applier.applied);
@@ -360,7 +360,7 @@ export class Replica {
         this.disk.tick();
         this.reports.tick();
         this.commits.removalDetector.tick();
-        this.leadership.campaignAlone(this.confState);
+        this.leadership.campaignIfSoleVoter(this.confState);
         this.reads.tick(clock.now());
         this.submissions.tick(clock.now());
         this.stateCheck.tick(clock.now());

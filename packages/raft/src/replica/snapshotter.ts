@@ -41,7 +41,7 @@ export class Snapshotter {
   readonly #watchdog: Watchdog;
   #newestIndex: number;
   /** The last snapshot that failed verification. The next one is due an interval later. */
-  #doubted: { readonly index: number; readonly error: Error } | undefined;
+  #rejectedSnapshot: { readonly index: number; readonly error: Error } | undefined;
   /** Size of the last snapshot that this node took. */
   #newestBytes = 0;
   /** Data of all applied entries. */
@@ -66,7 +66,7 @@ export class Snapshotter {
     this.#logRetention.applied(results.length, dataBytes, position.index);
     this.#dataBytes += dataBytes;
     this.#position = position;
-    const triedIndex = Math.max(this.#newestIndex, this.#doubted?.index ?? 0);
+    const triedIndex = Math.max(this.#newestIndex, this.#rejectedSnapshot?.index ?? 0);
     const entries = position.index - triedIndex;
     const isDue = entries >= this.#ports.options.snapshotIntervalEntries() || this.#isDueByBytes();
     if (isDue || this.#wantedIndex > triedIndex) this.#start(position);
@@ -75,7 +75,8 @@ export class Snapshotter {
   /** Asks for a snapshot that includes an applied entry. Repeat the call while it is `pending`. */
   request(index: number): "taken" | "pending" | "disk-full" {
     if (index <= this.#newestIndex) return "taken";
-    if (this.#doubted !== undefined && index <= this.#doubted.index) throw this.#doubted.error;
+    if (this.#rejectedSnapshot !== undefined && index <= this.#rejectedSnapshot.index)
+      throw this.#rejectedSnapshot.error;
     if (this.#ports.options.clock.now() < this.#waitsUntilMs) return "disk-full";
     this.#wantedIndex = Math.max(this.#wantedIndex, index);
     if (this.#position !== undefined && this.#isIdleAt(this.#position)) this.#start(this.#position);
@@ -157,7 +158,7 @@ export class Snapshotter {
     } catch (error) {
       if (isCode(error, "stale-snapshot", "closed")) return;
       if (error instanceof DoubtfulSnapshot) {
-        this.#doubted = { index: position.index, error };
+        this.#rejectedSnapshot = { index: position.index, error };
         this.#staleBytesBefore = staleBytes;
         options.logger.error("refused a snapshot, keeping the log", { error });
         return;

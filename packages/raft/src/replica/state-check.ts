@@ -27,7 +27,7 @@ export class StateCheck {
   /** The last report of each peer. It may arrive before the roles are known, and is not repeated. */
   readonly #reports = new Map<NodeId, StateReport>();
   #status: StateCheckStatus = { agreedIndex: undefined, difference: undefined };
-  #hasNews = false;
+  #hasUpdates = false;
   #dueMs = -Infinity;
   #undecidedSinceMs: number | undefined;
 
@@ -53,10 +53,10 @@ export class StateCheck {
       this.#follow();
       return;
     }
-    this.#hasNews ||= applier.hashes.recent !== recent;
+    this.#hasUpdates ||= applier.hashes.recent !== recent;
     // A difference also depends on the time and on the members.
     const isOpen = this.#undecidedSinceMs !== undefined || this.#status.difference !== undefined;
-    if (this.#hasNews || isOpen) this.#compare(nowMs);
+    if (this.#hasUpdates || isOpen) this.#compare(nowMs);
   }
 
   report(): StateReport | undefined {
@@ -71,7 +71,7 @@ export class StateCheck {
       for (const id of this.#reports.keys()) if (!members.has(id)) this.#reports.delete(id);
     }
     this.#reports.set(peer, readStateReport(json));
-    this.#hasNews = true;
+    this.#hasUpdates = true;
   }
 
   #follow(): void {
@@ -85,7 +85,7 @@ export class StateCheck {
 
   #compare(nowMs: number): void {
     const { applier, confState, core } = this.#ports;
-    this.#hasNews = false;
+    this.#hasUpdates = false;
     const recent = new Map(Array.from(this.#reports, ([id, { hashes = [] }]) => [id, hashes]));
     recent.set(core.id, applier.hashes.recent);
     const result = compareStates(this.#status, recent, confState);

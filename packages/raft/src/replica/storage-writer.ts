@@ -143,8 +143,8 @@ export class StorageWriter {
   #onRefused(job: Job, error: unknown): void {
     if (this.#isStopped) return;
     const isWaiting = this.#refused !== undefined;
-    const isForRoom = isCode(error, "disk-full") || (isWaiting && isCode(error, "gap"));
-    if (!isForRoom) {
+    const isOutOfSpace = isCode(error, "disk-full") || (isWaiting && isCode(error, "gap"));
+    if (!isOutOfSpace) {
       this.#ports.onFailed(error);
       return;
     }

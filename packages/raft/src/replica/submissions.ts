@@ -1,13 +1,13 @@
 import { NO_NODE, type NodeId, type RaftCore } from "@waggle/raft-core";
 import { RaftNodeError, type RaftNodeErrorCode } from "../errors.ts";
-import { ForwardLink, type Offer } from "../network/forwarding.ts";
+import { ForwardLink, type ProposalHandler } from "../network/forwarding.ts";
 import type { ReportExchange } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { AppliedBatch, Applier } from "./applier.ts";
-import { type Attempt, type AttemptOutcome, Attempts } from "./attempts.ts";
+import { type Attempt, type AttemptOutcome, SubmitAttempts } from "./attempts.ts";
 import type { Applied } from "./proposals.ts";
 import type { ReadRequest } from "./reads.ts";
-import { whyStopped } from "./refusals.ts";
+import { whyStopped } from "./call-errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import { FORWARD_REDIAL_MS, FRAME_BYTES_TARGET } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "../network/connection.ts";
@@ -19,7 +19,7 @@ export interface SubmissionsPorts {
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly applier: Pick<Applier, "applied">;
   /** Handles proposals locally when this node is the leader. */
-  readonly offer: Offer;
+  readonly offer: ProposalHandler;
   readonly schedule: () => void;
 }
 
@@ -33,7 +33,7 @@ interface Submission extends ReadRequest {
 /** Calls of `submit`. Each is sent to the leader, and sent again only when that attempt is known to be lost. */
 export class Submissions {
   readonly #ports: SubmissionsPorts;
-  readonly #attempts = new Attempts();
+  readonly #attempts = new SubmitAttempts();
   readonly #all = new Set<Submission>();
   /** Submissions with no attempt in flight. */
   readonly #waiting = new Set<Submission>();

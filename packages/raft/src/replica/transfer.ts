@@ -1,9 +1,9 @@
 import type { NodeId } from "@waggle/raft-core";
 import type { Replica } from "./replica.ts";
-import { atMost } from "../clock.ts";
+import { waitWithTimeout } from "../clock.ts";
 import { RaftNodeError } from "../errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
-import { refusalOf, wasStopped } from "./refusals.ts";
+import { toNodeError, stoppedError } from "./call-errors.ts";
 
 /** Whether another voter is alive that could take over leadership. */
 export function hasSuccessor(replica: Replica): boolean {
@@ -25,7 +25,8 @@ export async function transferLeadership(
   const deadlineMs = clock.now() + timeoutMs;
   const idle = replica.proposals.hold();
   try {
-    if (replica.leadership.leader === replica.core.id) await atMost(clock, timeoutMs / 2, idle);
+    if (replica.leadership.leader === replica.core.id)
+      await waitWithTimeout(clock, timeoutMs / 2, idle);
     return await transfer(replica, to, deadlineMs - clock.now());
   } finally {
     replica.proposals.release();
@@ -46,14 +47,14 @@ async function transfer(
   try {
     replica.core.transferLeadership(to);
   } catch (error) {
-    throw refusalOf(error);
+    throw toNodeError(error);
   }
   const target = to ?? replica.core.status().transferee;
   replica.schedule();
   const { promise, resolve, reject } = withResolvers<NodeId>();
   const unsubscribe = replica.events.subscribe((event) => {
     if (event.type === "role" && event.leader === target) resolve(target);
-    else if (event.type === "failed") reject(wasStopped(event.error));
+    else if (event.type === "failed") reject(stoppedError(event.error));
   });
   const cancel = replica.options.clock.setTimer(timeoutMs, () => {
     reject(

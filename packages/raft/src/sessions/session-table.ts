@@ -8,7 +8,7 @@ export interface SessionLimits {
 }
 
 /** What to do with a command. */
-export type Judgement =
+export type CommandDecision =
   | { readonly type: "apply" }
   /** It was already applied. `result` is JSON. */
   | { readonly type: "answer"; readonly result: string }
@@ -52,7 +52,7 @@ export class SessionTable {
     this.#sessions.delete(id);
   }
 
-  judge(command: Extract<Envelope, { readonly type: "command" }>): Judgement {
+  judge(command: Extract<Envelope, { readonly type: "command" }>): CommandDecision {
     const session = this.#sessions.get(command.session);
     if (session === undefined) return { type: "refuse", code: "session-expired" };
     this.#sessions.delete(command.session);

@@ -1,5 +1,5 @@
 import type { RaftLogger } from "../logger.ts";
-import { type CrashKind, type DiskTrouble, TestMember } from "./member.ts";
+import { type CrashKind, type DiskFaultOptions, TestMember } from "./member.ts";
 import type { History, Random, Scheduler } from "#simkit";
 import { type NodeId, nodeId } from "@waggle/raft-core";
 import type { Clock } from "../clock.ts";
@@ -10,7 +10,7 @@ import { TestNetwork, type TestNetworkOptions } from "./network.ts";
 import { createHistory, createRandom, createScheduler } from "#simkit";
 import { assert } from "../internal/assert.ts";
 import { AppliedChecker } from "./checked-machine.ts";
-import { Drive } from "./drive.ts";
+import { VirtualTimeRunner } from "./virtual-time-runner.ts";
 import { TestClusterError } from "./errors.ts";
 
 /** Default timeout of `until` and `settle` in virtual milliseconds. */
@@ -32,7 +32,7 @@ export interface TestClusterOptions<S extends StateMachine> {
   readonly logger?: ((id: NodeId) => RaftLogger) | undefined;
   readonly network?: TestNetworkOptions | undefined;
   /** Initial behaviour of all disks. `member(id).trouble` changes it. */
-  readonly disk?: DiskTrouble | undefined;
+  readonly disk?: DiskFaultOptions | undefined;
 }
 
 /**
@@ -45,7 +45,7 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   /** A random source for your own faults. It does not affect the members' randomness. */
   readonly random: Random;
   readonly #scheduler: Scheduler = createScheduler();
-  readonly #drive = new Drive(this.#scheduler);
+  readonly #drive = new VirtualTimeRunner(this.#scheduler);
   readonly #options: TestClusterOptions<S>;
   readonly #root: Random;
   readonly #history: History = createHistory();

@@ -25,7 +25,7 @@ import { TestClusterError } from "./errors.ts";
 export type CrashKind = "process" | "power";
 
 /** Behaviour of a simulated disk. */
-export interface DiskTrouble {
+export interface DiskFaultOptions {
   /** Minimum and maximum duration of each operation in milliseconds. Default 0.05 to 0.5. */
   readonly latencyMs?: readonly [number, number] | undefined;
   /** Called before each file operation. A returned error is reported to the store. Default: no errors. */
@@ -57,7 +57,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
   readonly #parts: MemberParts<S>;
   readonly #random: Random;
   #vfs: FaultVfs;
-  #trouble: DiskTrouble = {};
+  #trouble: DiskFaultOptions = {};
   #stall: PromiseWithResolvers<undefined> | undefined;
   /** While the process is frozen: its timers and disk operations that are due. */
   #overdue: (() => void)[] | undefined;
@@ -171,7 +171,7 @@ export class TestMember<S extends StateMachine = StateMachine> {
   }
 
   /** Sets the behaviour of the disk. An empty object makes it healthy. */
-  trouble(trouble: DiskTrouble): void {
+  trouble(trouble: DiskFaultOptions): void {
     this.#trouble = trouble;
   }
 

@@ -6,7 +6,7 @@ import { TestClusterError } from "./errors.ts";
 const WINDOW_BYTES = 262_144;
 
 /** One end of a simulated connection. */
-export type End = PeerConnection;
+export type StreamEndpoint = PeerConnection;
 
 type Travel = (run: () => void) => void;
 
@@ -14,7 +14,7 @@ type Travel = (run: () => void) => void;
 export function openStream(
   protocol: string,
   travel: { readonly there: Travel; readonly back: Travel },
-): readonly [End, End] {
+): readonly [StreamEndpoint, StreamEndpoint] {
   const near = new StreamEnd(protocol, travel.there);
   const far = new StreamEnd(protocol, travel.back);
   near.join(far);
@@ -37,7 +37,7 @@ class StreamEnd implements PeerConnection {
   #isOpen = true;
   #isClosing = false;
   #wakeReader: () => void = () => undefined;
-  #room = withResolvers<undefined>();
+  #windowOpened = withResolvers<undefined>();
 
   constructor(protocol: string, travel: Travel) {
     this.protocol = protocol;
@@ -55,7 +55,7 @@ class StreamEnd implements PeerConnection {
     this.#unreadBytes += frame.byteLength;
     this.#put({ type: "frame", frame: new Uint8Array(frame) });
     while (this.#unreadBytes > WINDOW_BYTES) {
-      await this.#room.promise;
+      await this.#windowOpened.promise;
       this.#checkOpen();
     }
   }
@@ -125,8 +125,8 @@ class StreamEnd implements PeerConnection {
   }
 
   #release(): void {
-    this.#room.resolve(undefined);
-    this.#room = withResolvers();
+    this.#windowOpened.resolve(undefined);
+    this.#windowOpened = withResolvers();
   }
 
   shut(): void {

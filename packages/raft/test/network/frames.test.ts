@@ -6,10 +6,10 @@ import { describe, expect, it } from "vitest";
 import {
   decodeHello,
   decodeMessages,
-  decodeVerdict,
+  decodeNonMemberNotice,
   encodeHello,
   encodeMessages,
-  encodeVerdict,
+  encodeNonMemberNotice,
 } from "../../src/network/frames.ts";
 
 const envelope = { from: nodeId(1), to: nodeId(2), term: term(7) };
@@ -27,7 +27,7 @@ describe("frames", () => {
     expect(decodeMessages(encodeMessages([]))).toEqual([]);
     for (const wasRemoved of [true, false]) {
       const verdict = { index: logIndex(2 ** 40 + 3), wasRemoved };
-      expect(decodeVerdict(encodeVerdict(verdict))).toEqual(verdict);
+      expect(decodeNonMemberNotice(encodeNonMemberNotice(verdict))).toEqual(verdict);
     }
   });
 
@@ -46,14 +46,14 @@ describe("frames", () => {
 
   it("are refused when cut off at any byte", () => {
     const hello = encodeHello({ from: nodeId(1), to: nodeId(2) });
-    const verdict = encodeVerdict({ index: logIndex(7), wasRemoved: false });
+    const verdict = encodeNonMemberNotice({ index: logIndex(7), wasRemoved: false });
     const batch = encodeMessages(messages.map((message) => encodeMessage(message)));
     const whole = [0, 4 + encodeMessage(messages[0]!).byteLength];
     for (let length = 0; length < hello.byteLength; length += 1) {
       expect(() => decodeHello(hello.subarray(0, length))).toThrow("not a hello frame");
     }
     for (let length = 0; length < verdict.byteLength; length += 1) {
-      expect(() => decodeVerdict(verdict.subarray(0, length))).toThrow("invalid verdict");
+      expect(() => decodeNonMemberNotice(verdict.subarray(0, length))).toThrow("invalid verdict");
     }
     for (let length = 0; length < batch.byteLength; length += 1) {
       if (whole.includes(length)) continue;
@@ -72,7 +72,7 @@ describe("frames", () => {
     };
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
-        for (const decode of [decodeHello, decodeMessages, decodeVerdict]) {
+        for (const decode of [decodeHello, decodeMessages, decodeNonMemberNotice]) {
           expect([undefined, "RaftNodeError", "CodecError"]).toContain(
             outcome(() => decode(bytes)),
           );

@@ -5,7 +5,7 @@ import { createMemoryNetwork } from "@waggle/transport/memory";
 import { describe, expect, it } from "vitest";
 import { crc32 } from "../../src/internal/crc32.ts";
 import { createPeerTransport, RAFT_PROTOCOL, SNAPSHOT_PROTOCOL } from "../../src/index.ts";
-import { decodeVerdict, encodeHello, encodeMessages } from "../../src/network/frames.ts";
+import { decodeNonMemberNotice, encodeHello, encodeMessages } from "../../src/network/frames.ts";
 import { encodeSnapshotDigest, encodeSnapshotOffer } from "../../src/network/snapshot-frames.ts";
 import { FOLLOWER_WRITES_MAX, INBOUND_CONNECTIONS_MAX } from "../../src/limits.ts";
 import { Cluster, hostOf } from "../cluster.ts";
@@ -152,7 +152,8 @@ describe("an inbound connection", () => {
     );
     const verdicts: number[] = [];
     const reading = (async () => {
-      for await (const frame of connection.frames) verdicts.push(decodeVerdict(frame).index);
+      for await (const frame of connection.frames)
+        verdicts.push(decodeNonMemberNotice(frame).index);
     })().catch(() => undefined);
     const probe = batch();
     await connection.send(hello);

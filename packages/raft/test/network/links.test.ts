@@ -4,7 +4,7 @@ import { getEventListeners } from "node:events";
 import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { describe, expect, it } from "vitest";
 import { withResolvers } from "../../src/internal/with-resolvers.ts";
-import { encodeVerdict, type Verdict } from "../../src/network/frames.ts";
+import { encodeNonMemberNotice, type NonMemberNotice } from "../../src/network/frames.ts";
 import { PeerLinks } from "../../src/network/links.ts";
 import { silentLogger } from "../silent-logger.ts";
 import { VirtualClock } from "../virtual-clock.ts";
@@ -72,7 +72,7 @@ const noVerdict = (): void => undefined;
 
 function linksOver(
   dial: (signal: AbortSignal) => SlowConnection,
-  onVerdict: (from: number, verdict: Verdict) => void = noVerdict,
+  onVerdict: (from: number, verdict: NonMemberNotice) => void = noVerdict,
 ): PeerLinks {
   const options = {
     id: me,
@@ -84,7 +84,7 @@ function linksOver(
     random: () => 0,
     logger: silentLogger,
   };
-  return new PeerLinks({ options, onUnreachable: () => undefined, onVerdict });
+  return new PeerLinks({ options, onUnreachable: () => undefined, onNonMemberNotice: onVerdict });
 }
 
 async function connected(): Promise<{ links: PeerLinks; connection: SlowConnection }> {
@@ -174,7 +174,7 @@ describe("the links to the peers", () => {
     const verdict = { index: logIndex(7), wasRemoved: true };
     const verdicts: unknown[] = [];
     for (const { answer, seen } of [
-      { answer: encodeVerdict(verdict), seen: ["taken"] },
+      { answer: encodeNonMemberNotice(verdict), seen: ["taken"] },
       { answer: new Uint8Array(9), seen: ["taken", "destroyed"] },
     ]) {
       const connection = Object.assign(new SlowConnection(), { answer });

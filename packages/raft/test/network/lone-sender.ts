@@ -4,9 +4,9 @@ import { logIndex, nodeId, term } from "@waggle/raft-core";
 import { SNAPSHOT_PROTOCOL } from "../../src/index.ts";
 import { encodeHello } from "../../src/network/frames.ts";
 import {
-  decodeSnapshotAnswer,
+  decodeSnapshotResponse,
   encodeSnapshotOffer,
-  type SnapshotAnswer,
+  type SnapshotResponse,
 } from "../../src/network/snapshot-frames.ts";
 import { type Cluster, hostOf } from "../cluster.ts";
 import { confStateOf } from "../conf-state.ts";
@@ -57,9 +57,9 @@ export class LoneSender {
   }
 
   /** What the member says next; undefined when it hangs up. */
-  answer(): Promise<SnapshotAnswer | undefined> {
+  answer(): Promise<SnapshotResponse | undefined> {
     const next = this.#answers.next().then(
-      ({ done, value }) => (done === true ? undefined : decodeSnapshotAnswer(value)),
+      ({ done, value }) => (done === true ? undefined : decodeSnapshotResponse(value)),
       () => undefined,
     );
     return this.#cluster.finish(next);

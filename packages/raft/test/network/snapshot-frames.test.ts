@@ -2,13 +2,13 @@ import { logIndex, nodeId, term } from "@waggle/raft-core";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  decodeSnapshotAnswer,
+  decodeSnapshotResponse,
   decodeSnapshotDigest,
   decodeSnapshotOffer,
-  encodeSnapshotAnswer,
+  encodeSnapshotResponse,
   encodeSnapshotDigest,
   encodeSnapshotOffer,
-  type SnapshotAnswer,
+  type SnapshotResponse,
 } from "../../src/network/snapshot-frames.ts";
 import { confStateOf } from "../conf-state.ts";
 
@@ -25,7 +25,7 @@ const offer = {
     },
   },
 };
-const answers: readonly SnapshotAnswer[] = [
+const answers: readonly SnapshotResponse[] = [
   { type: "go-on", offset: 5_000_000_000 },
   { type: "taken" },
   ...(["busy", "stale", "too-large", "disk-full", "checksum", "not-stored"] as const).map(
@@ -37,23 +37,23 @@ describe("a snapshot's frames", () => {
   it("are equal after encoding and decoding", () => {
     expect(decodeSnapshotOffer(encodeSnapshotOffer(offer))).toEqual(offer);
     for (const answer of answers) {
-      expect(decodeSnapshotAnswer(encodeSnapshotAnswer(answer))).toEqual(answer);
+      expect(decodeSnapshotResponse(encodeSnapshotResponse(answer))).toEqual(answer);
     }
     expect(decodeSnapshotDigest(encodeSnapshotDigest(0xffff_fffe))).toBe(0xffff_fffe);
   });
 
   it("are refused when too short or too long", () => {
     for (const answer of answers) {
-      const frame = encodeSnapshotAnswer(answer);
-      expect(() => decodeSnapshotAnswer(frame.subarray(0, -1))).toThrow("invalid frame");
-      expect(() => decodeSnapshotAnswer(new Uint8Array([...frame, 0]))).toThrow("invalid frame");
+      const frame = encodeSnapshotResponse(answer);
+      expect(() => decodeSnapshotResponse(frame.subarray(0, -1))).toThrow("invalid frame");
+      expect(() => decodeSnapshotResponse(new Uint8Array([...frame, 0]))).toThrow("invalid frame");
     }
-    expect(() => decodeSnapshotAnswer(new Uint8Array([0, 99]))).toThrow("invalid frame");
+    expect(() => decodeSnapshotResponse(new Uint8Array([0, 99]))).toThrow("invalid frame");
     expect(() => decodeSnapshotDigest(new Uint8Array(3))).toThrow("invalid frame");
   });
 
   it("throw only errors of this package for any bytes", () => {
-    const decoders = [decodeSnapshotOffer, decodeSnapshotAnswer, decodeSnapshotDigest];
+    const decoders = [decodeSnapshotOffer, decodeSnapshotResponse, decodeSnapshotDigest];
     const outcome = (decode: () => unknown): unknown => {
       try {
         decode();

@@ -10,8 +10,8 @@ import { decodeHello } from "../../src/network/frames.ts";
 import {
   decodeSnapshotDigest,
   decodeSnapshotOffer,
-  encodeSnapshotAnswer,
-  type SnapshotAnswer,
+  encodeSnapshotResponse,
+  type SnapshotResponse,
 } from "../../src/network/snapshot-frames.ts";
 import { SnapshotSender } from "../../src/network/snapshot-sender.ts";
 import { silentLogger } from "../silent-logger.ts";
@@ -92,8 +92,8 @@ async function take(frames: AsyncIterator<Uint8Array>): Promise<Uint8Array> {
   return next.value;
 }
 
-const say = (connection: Connection, answer: SnapshotAnswer) =>
-  connection.send(encodeSnapshotAnswer(answer));
+const say = (connection: Connection, answer: SnapshotResponse) =>
+  connection.send(encodeSnapshotResponse(answer));
 
 describe("a snapshot's sender", () => {
   it("sends from the peer's offset, then the checksum of the whole snapshot", async () => {
@@ -210,9 +210,9 @@ describe("a snapshot's sender", () => {
 
   it("reads the reason for a refusal also after sending failed", async () => {
     const answers = async function* (): AsyncGenerator<Uint8Array> {
-      yield encodeSnapshotAnswer({ type: "go-on", offset: 0 });
+      yield encodeSnapshotResponse({ type: "go-on", offset: 0 });
       await turns();
-      yield encodeSnapshotAnswer({ type: "refused", reason: "disk-full" });
+      yield encodeSnapshotResponse({ type: "refused", reason: "disk-full" });
     };
     let sent = 0;
     const connection: PeerConnection = {

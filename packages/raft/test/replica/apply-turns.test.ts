@@ -1,7 +1,7 @@
 import { createMemoryStore } from "@waggle/raft-storage/memory";
 import { expect, it } from "vitest";
 import { createRaftNode, nodeId, systemClock } from "../../src/index.ts";
-import { APPLY_BATCH_ENTRIES_MAX, APPLY_TURN_MS } from "../../src/limits.ts";
+import { APPLY_BATCH_ENTRIES_MAX, APPLY_SLICE_MS } from "../../src/limits.ts";
 import { Register, text } from "../register.ts";
 
 it("the event loop gets turns while many entries are applied", async () => {
@@ -10,7 +10,7 @@ it("the event loop gets turns while many entries are applied", async () => {
   const stateMachine = new Register();
   const apply = stateMachine.apply.bind(stateMachine);
   stateMachine.apply = (entries) => {
-    nowMs += APPLY_TURN_MS;
+    nowMs += APPLY_SLICE_MS;
     order.push(entries.length);
     setImmediate(() => order.push("turn"));
     return apply(entries);

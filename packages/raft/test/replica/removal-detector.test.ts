@@ -26,8 +26,8 @@ function setup(confState: ConfState, hearsLeader = true) {
     { index: logIndex(10), confState, commit: logIndex(12) },
   );
   const hear = (peer: number, index: number, wasRemoved = false) =>
-    detector.handleVerdict(nodeId(peer), { index: logIndex(index), wasRemoved });
-  const verdictOn = (peer: number) => detector.verdictOn(nodeId(peer), logIndex(99));
+    detector.handleNonMemberNotice(nodeId(peer), { index: logIndex(index), wasRemoved });
+  const verdictOn = (peer: number) => detector.nonMemberNoticeFor(nodeId(peer), logIndex(99));
   return { detector, seen, hear, verdictOn };
 }
 

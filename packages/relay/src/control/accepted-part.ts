@@ -32,7 +32,7 @@ export async function acceptedPart(
     max: number,
   ): Changes<T> => {
     const removed = new Set(remove.filter((id) => model[name].has(id)));
-    const room = max - model[name].size + removed.size;
+    const remaining = max - model[name].size + removed.size;
     const added = new Set<string>();
     const accepted = put.filter((item) => {
       try {
@@ -42,7 +42,7 @@ export async function acceptedPart(
         return false;
       }
       if (model[name].has(item.id) && !removed.has(item.id)) return true;
-      if (added.size < room) added.add(item.id);
+      if (added.size < remaining) added.add(item.id);
       if (added.has(item.id)) return true;
       refusal ??= `a relay can have at most ${max} ${name}`;
       return false;

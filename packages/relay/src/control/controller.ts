@@ -5,7 +5,7 @@ import { invalid } from "../check-values.ts";
 import { isRelayError, messageOf, RelayError } from "../errors.ts";
 import { contextOptions } from "../forward/tls-options.ts";
 import type { FailingRoute } from "../http-types.ts";
-import { ANSWER_TIMEOUT_MS, RETRY_MS } from "../limits.ts";
+import { PROCESS_RESPONSE_TIMEOUT_MS, RETRY_MS } from "../limits.ts";
 import { Model } from "../model.ts";
 import {
   type RelayLogger,
@@ -26,7 +26,7 @@ import { acceptedPart } from "./accepted-part.ts";
 import { FailingRoutes } from "./failing-routes.ts";
 import { handOver } from "./hand-over.ts";
 import { KnownPorts } from "./known-ports.ts";
-import { type Link, openLink } from "./link.ts";
+import { type ControlConnection, openControlConnection } from "./control-connection.ts";
 import { fingerprintOf, logFileOf, type PortsReport, type Request } from "./messages.ts";
 
 const NO_PORTS: PortsReport = { peerPort: undefined, listeners: [] };
@@ -59,7 +59,7 @@ class Controller implements Relay {
   readonly #failing = new FailingRoutes(this.#model);
   readonly #ports: KnownPorts;
   #credentials: RelayCredentials | undefined;
-  #link: Link | undefined;
+  #link: ControlConnection | undefined;
   /** Whether the relay of `#link` has other settings, and must be replaced. */
   #isOutdated = false;
   /** Whether the relay of `#link` has the model's state. */
@@ -194,7 +194,7 @@ class Controller implements Relay {
   }
 
   async #connect(): Promise<void> {
-    const link = await openLink(this.#settings.directory);
+    const link = await openControlConnection(this.#settings.directory);
     if (link === undefined) return;
     link.onFrozen = this.#reportFrozen;
     const { fingerprint, ports = NO_PORTS } = await link.request({ type: "hello" });
@@ -203,7 +203,7 @@ class Controller implements Relay {
     this.#ports.replace(ports);
   }
 
-  async #start(): Promise<Link> {
+  async #start(): Promise<ControlConnection> {
     const link = await startRelay(this.#settings);
     link.onFrozen = this.#reportFrozen;
     this.#use(link);
@@ -211,7 +211,7 @@ class Controller implements Relay {
     return link;
   }
 
-  async #startFirst(): Promise<Link> {
+  async #startFirst(): Promise<ControlConnection> {
     const link = await this.#start();
     await link.request({ type: "prefer", ports: this.#formerPorts });
     this.#logger?.info("relay started");
@@ -219,7 +219,7 @@ class Controller implements Relay {
   }
 
   /** Replaces an outdated relay, which keeps its ports until the new one has the state. */
-  async #replace(outdated: Link): Promise<void> {
+  async #replace(outdated: ControlConnection): Promise<void> {
     await outdated.request({ type: "resign" });
     const successor = await this.#start();
     await handOver({
@@ -237,12 +237,12 @@ class Controller implements Relay {
     this.#logger?.info("relay replaced");
   }
 
-  #use(link: Link): void {
+  #use(link: ControlConnection): void {
     this.#link = link;
     link.onPorts = (ports) => this.#ports.update(ports);
     link.onFailures = ({ failures, leftOut, isFull = false, tallies = [] }) => {
       if (this.#failing.update(tallies, performance.now())) this.#ports.notify();
-      this.#ports.noteRoom(isFull);
+      this.#ports.setFull(isFull);
       for (const failure of failures) this.#logger?.warn("a request failed", { ...failure });
       if (Object.keys(leftOut).length > 0)
         this.#logger?.warn("further requests failed; their lines are left out", {
@@ -277,7 +277,7 @@ class Controller implements Relay {
 }
 
 /** Starts the relay's first process, independent of this one, and connects to it. */
-async function startRelay(settings: RelaySettings): Promise<Link> {
+async function startRelay(settings: RelaySettings): Promise<ControlConnection> {
   const { directory, command } = settings;
   // Every user who can reach the socket can redirect traffic.
   await mkdir(directory, { recursive: true });
@@ -289,7 +289,7 @@ async function startRelay(settings: RelaySettings): Promise<Link> {
     env: environmentOf(settings),
     stdio: ["ignore", log.fd, log.fd, "ipc"],
   });
-  const timer = setTimeout(() => child.kill("SIGKILL"), ANSWER_TIMEOUT_MS);
+  const timer = setTimeout(() => child.kill("SIGKILL"), PROCESS_RESPONSE_TIMEOUT_MS);
   const started = new Promise<string | undefined>((resolve) => {
     child.once("message", () => resolve(undefined));
     child.on("error", (error) => resolve(error.message));
@@ -301,7 +301,7 @@ async function startRelay(settings: RelaySettings): Promise<Link> {
   clearTimeout(timer);
   if (child.connected) child.disconnect();
   child.unref();
-  const link = failure === undefined ? await openLink(directory) : undefined;
+  const link = failure === undefined ? await openControlConnection(directory) : undefined;
   if (link !== undefined) return link;
   const reason = failure ?? "it has ended";
   throw new RelayError(

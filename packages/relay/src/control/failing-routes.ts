@@ -1,16 +1,16 @@
 import type { FailingRoute } from "../http-types.ts";
-import type { Tally } from "../http/tallies.ts";
+import type { ResponseTally } from "../http/response-tallies.ts";
 import {
   FAILING_ERRORS_MIN,
   FAILING_PATHS_MIN,
   FAILING_WINDOW_MS_MAX,
   FAILING_WINDOW_MS_MIN,
-  RECOVERY_ANSWERS,
+  RECOVERY_RESPONSES,
   RECOVERY_MS,
 } from "../limits.ts";
 import type { Model } from "../model.ts";
 
-type Timed = Tally & { readonly atMs: number };
+type Timed = ResponseTally & { readonly atMs: number };
 
 /** Finds the routes whose requests mostly fail. It keeps nothing of a route without recent errors. */
 export class FailingRoutes {
@@ -28,7 +28,7 @@ export class FailingRoutes {
   }
 
   /** Processes a report from the relay. Returns whether the list has changed. */
-  update(tallies: readonly Tally[], nowMs: number): boolean {
+  update(tallies: readonly ResponseTally[], nowMs: number): boolean {
     for (const { route, errors } of tallies)
       if (errors > 0 && !this.#recent.has(route)) this.#recent.set(route, []);
     for (const tally of tallies) this.#recent.get(tally.route)?.push({ ...tally, atMs: nowMs });
@@ -71,7 +71,7 @@ function lastErrorOf(tallies: readonly Timed[], nowMs: number): Timed | undefine
   const at = tallies.findLastIndex(({ errors }) => errors > 0);
   const last = tallies[at];
   if (last === undefined || nowMs - last.atMs < RECOVERY_MS) return last;
-  return sum(tallies.slice(at + 1), "answers") < RECOVERY_ANSWERS ? last : undefined;
+  return sum(tallies.slice(at + 1), "answers") < RECOVERY_RESPONSES ? last : undefined;
 }
 
 /** Whether most requests fail. The thresholds are halved for a route that fails already, so that the result does not flap. */
@@ -91,6 +91,6 @@ function mostlyFail(tallies: readonly Timed[], ownPath: string, wasFailing: bool
   return affected > 1 || paths.has(ownPath) || paths.size >= FAILING_PATHS_MIN;
 }
 
-function sum(tallies: readonly Tally[], key: "answers" | "errors"): number {
+function sum(tallies: readonly ResponseTally[], key: "answers" | "errors"): number {
   return tallies.reduce((total, tally) => total + tally[key], 0);
 }

@@ -3,13 +3,13 @@ import { messageOf } from "../errors.ts";
 import { HANDOVER_CHECK_MS, HANDOVER_CHECKS_MAX } from "../limits.ts";
 import type { RelayOptions } from "../options.ts";
 import type { RelayCredentials, RelayState } from "../types.ts";
-import type { Link } from "./link.ts";
+import type { ControlConnection } from "./control-connection.ts";
 import type { PortsReport } from "./messages.ts";
 
 export interface HandOverOptions extends Pick<RelayOptions, "pauseConnections" | "logger"> {
   /** The old relay, which has resigned. It may be of any earlier release, so it cannot pass on its sockets. */
-  readonly outdated: Link;
-  readonly successor: Link;
+  readonly outdated: ControlConnection;
+  readonly successor: ControlConnection;
   /** The open ports of the outdated relay. */
   readonly ports: PortsReport;
   readonly state: RelayState;

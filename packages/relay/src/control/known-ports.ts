@@ -43,7 +43,7 @@ export class KnownPorts {
   }
 
   /** Records whether the relay is at capacity. Call it with each report. */
-  noteRoom(isFull: boolean): void {
+  setFull(isFull: boolean): void {
     if (isFull) this.#fullUntilMs = performance.now() + FULL_MS;
     if (this.isFull === performance.now() < this.#fullUntilMs) return;
     this.isFull = !this.isFull;

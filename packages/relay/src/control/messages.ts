@@ -69,7 +69,7 @@ export interface Reply {
 }
 
 /** From the relay to the controller. Changes of ports come before the reply to the request that caused them. */
-export type Notice =
+export type RelayMessage =
   | Reply
   /** Relays of earlier versions send no report. */
   | { readonly type: "pong"; readonly report?: FailureReport }

@@ -5,7 +5,7 @@ import type { Balancer } from "./balancer.ts";
 import { DatagramStream } from "./datagram-stream.ts";
 
 /** The flows of all listeners. */
-export class Flows {
+export class UdpFlowTable {
   readonly #max: number;
   /** The one whose client has been silent longest comes first. */
   readonly #all = new Set<ClientFlow>();
@@ -19,7 +19,7 @@ export class Flows {
   }
 
   /** Evicts the least recently used flow if the table is full; DNS clients, for example, use a new port per query. Returns false if that flow is still waiting for a target, because closing it would not free its sockets. */
-  makeRoom(): boolean {
+  evictIfFull(): boolean {
     if (this.#all.size < this.#max) return true;
     const [first] = this.#all;
     if (first?.targetId === undefined) return false;
@@ -44,7 +44,7 @@ export function serveUdp(
   context: {
     readonly listener: () => Listener | undefined;
     readonly balancer: Balancer;
-    readonly flows: Flows;
+    readonly flows: UdpFlowTable;
   },
 ): void {
   const { balancer, flows } = context;
@@ -52,7 +52,7 @@ export function serveUdp(
   const all = new Set<ClientFlow>();
 
   const open = (key: string, client: RemoteInfo, listener: Listener): ClientFlow | undefined => {
-    if (!flows.makeRoom()) return undefined;
+    if (!flows.evictIfFull()) return undefined;
     const flow = new ClientFlow(socket, client, () => {
       if (current.get(key) === flow) current.delete(key);
       all.delete(flow);

@@ -1,6 +1,6 @@
 import { FAILURE_LINES_MAX, FAILURE_LINES_MS, LOGGED_PATH_LENGTH_MAX } from "../limits.ts";
-import { Shares } from "./shares.ts";
-import { Tallies, type Tally } from "./tallies.ts";
+import { FairShareLimiter } from "./fair-share.ts";
+import { ResponseTallies, type ResponseTally } from "./response-tallies.ts";
 
 /** A request that got status 502, 503 or 504 from the relay, or whose response broke off. */
 export interface Failure {
@@ -22,16 +22,16 @@ export interface FailureReport {
   /** Present if a process has closed or refused connections at its limit. */
   readonly isFull?: true;
   /** Absent if there are none, and in earlier versions. */
-  readonly tallies?: readonly Tally[];
+  readonly tallies?: readonly ResponseTally[];
 }
 
 /** Keeps the failures of one process until they are fetched. A flood with one route and cause cannot crowd out the others. */
 export class FailureLog {
-  readonly tallies: Tallies = new Tallies();
+  readonly tallies: ResponseTallies = new ResponseTallies();
   isFull = false;
   #failures: Failure[] = [];
   #leftOut: Record<string, number> = {};
-  #lines = new Shares(FAILURE_LINES_MAX);
+  #lines = new FairShareLimiter(FAILURE_LINES_MAX);
   #sinceMs = performance.now();
 
   add(failure: Failure): void {
@@ -58,7 +58,7 @@ export class FailureLog {
     const report = { failures: this.#failures, leftOut: this.#leftOut, ...(isFull && { isFull }) };
     [this.#failures, this.#leftOut, this.isFull] = [[], {}, false];
     if (performance.now() - this.#sinceMs >= FAILURE_LINES_MS)
-      [this.#lines, this.#sinceMs] = [new Shares(FAILURE_LINES_MAX), performance.now()];
+      [this.#lines, this.#sinceMs] = [new FairShareLimiter(FAILURE_LINES_MAX), performance.now()];
     const tallies = this.tallies.take();
     return tallies.length === 0 ? report : { ...report, tallies };
   }

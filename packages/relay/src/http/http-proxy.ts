@@ -18,7 +18,7 @@ import { createHttp2 } from "./clients/http2.ts";
 import { startTls } from "./clients/start-tls.ts";
 import { isProxy } from "./routing/origin.ts";
 import { Router, type RouterOptions } from "./routing/router.ts";
-import { Shares } from "./shares.ts";
+import { FairShareLimiter } from "./fair-share.ts";
 import { TICK_MS } from "./ticks.ts";
 
 /** Interval at which the keys for resumed TLS sessions are replaced. */
@@ -28,7 +28,7 @@ const TICKET_KEYS_MS = 24 * 3_600_000;
 export class HttpProxy {
   readonly #model: Model;
   readonly #router: Router;
-  readonly #places: Shares;
+  readonly #places: FairShareLimiter;
   readonly #clients = new Set<Client>();
   /** Callbacks for pending TLS handshakes, keyed by the connection's endpoints, which a TLS socket shares with its underlying socket. */
   readonly #handshakes = new Map<string, (secure: TLSSocket) => void>();
@@ -44,7 +44,7 @@ export class HttpProxy {
       closeClients: () => this.#closeClients(),
     });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
-    this.#places = new Shares(options.capacity.connections);
+    this.#places = new FairShareLimiter(options.capacity.connections);
     // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
     this.#tls = createServer({
       ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
@@ -78,7 +78,7 @@ export class HttpProxy {
     const { proxies } = this.#model;
     const address = addressOf(socket);
     const peer = { address, isUnknown: false };
-    const release = address === "" ? undefined : this.#takePlace(socket, peer);
+    const release = address === "" ? undefined : this.#acquireSlot(socket, peer);
     if (release === undefined) return false;
     socket
       .setNoDelay()
@@ -93,7 +93,7 @@ export class HttpProxy {
       const remote = { address: plainAddress(header?.source ?? address), isUnknown };
       const isAllowed = header !== undefined || proxies.proxyProtocol === "optional";
       release();
-      if (isAllowed && this.#takePlace(socket, remote)) this.#serve(socket, scheme, remote);
+      if (isAllowed && this.#acquireSlot(socket, remote)) this.#serve(socket, scheme, remote);
       else socket.destroy();
     });
     return true;
@@ -121,7 +121,7 @@ export class HttpProxy {
   }
 
   /** Counts the connection until it closes, or until the returned function is called. `undefined` at the connection limit. */
-  #takePlace(socket: Socket, remote: Remote): (() => void) | undefined {
+  #acquireSlot(socket: Socket, remote: Remote): (() => void) | undefined {
     // A proxy carries many clients, so it may use all slots.
     const key = isProxy(remote, this.#model.proxies) ? endsOf(socket) : networkOf(remote.address);
     if (!this.#places.hasRoom(key)) return undefined;
@@ -178,7 +178,7 @@ export class HttpProxy {
   }
 
   #tick(): void {
-    const slowReaders = new Shares(SLOW_READERS_MAX);
+    const slowReaders = new FairShareLimiter(SLOW_READERS_MAX);
     for (const client of this.#clients) {
       client.tick();
       for (const exchange of client.exchanges) {

@@ -4,7 +4,7 @@ import { Backlogs } from "../forward/backlogs.ts";
 import { Balancer } from "../forward/balancer.ts";
 import { proxyHeader } from "../forward/proxy-header.ts";
 import { SocketStream } from "../forward/socket-stream.ts";
-import { Flows, serveUdp } from "../forward/udp-listener.ts";
+import { UdpFlowTable, serveUdp } from "../forward/udp-listener.ts";
 import { Capacity } from "../http/capacity.ts";
 import { FailureLog } from "../http/failure-log.ts";
 import { HttpProxy } from "../http/http-proxy.ts";
@@ -31,7 +31,7 @@ export class Forwarder {
   readonly #balancer = new Balancer(this.model, new Backlogs(this.capacity.backlogBytes));
   #clients = 0;
   #peers = 0;
-  readonly #flows = new Flows(FLOWS_MAX);
+  readonly #flows = new UdpFlowTable(FLOWS_MAX);
   readonly #command: readonly [string, ...string[]];
   /** The port of each open TCP listener, and the ids of those for HTTP. */
   readonly #ports = new Map<string, number>();
@@ -58,7 +58,7 @@ export class Forwarder {
   }
 
   /** Closes idle connections if the process is near a limit. Call it regularly. */
-  makeRoom(): void {
+  shedIdleConnections(): void {
     if (performance.now() - this.#checkedMs < MEMORY_CHECK_MS) return;
     this.#checkedMs = performance.now();
     const { capacity } = this;
@@ -94,7 +94,7 @@ export class Forwarder {
     this.#ports.set(id, (server.address() as AddressInfo).port);
     server.on("connection", (socket) => {
       const scheme = this.model.listeners.get(id)?.serves;
-      this.makeRoom();
+      this.shedIdleConnections();
       if (this.#open >= this.capacity.sockets) {
         this.failures.isFull = true;
         this.#refuse(socket);

@@ -17,7 +17,7 @@ interface OpenPort {
 }
 
 /** Opens and closes the ports of the relay. The workers share those for TCP. Calls must not overlap. */
-export class Ports {
+export class ListenerPorts {
   readonly #forwarder: Forwarder;
   readonly #workers: Workers;
   readonly #open = new Map<string, OpenPort>();
@@ -148,7 +148,7 @@ export class Ports {
     this.#open.set(id, { listener, sockets, port: (socket.address() as AddressInfo).port });
     if (socket instanceof Server) {
       this.#forwarder.serveTcp(id, socket);
-      await this.#workers.tell({ type: "listen", id, host: address.host }, socket);
+      await this.#workers.broadcast({ type: "listen", id, host: address.host }, socket);
     } else this.#forwarder.serveUdp(id, socket);
   }
 
@@ -157,7 +157,7 @@ export class Ports {
     const socket = sockets?.get(host);
     sockets?.delete(host);
     socket?.close();
-    if (socket instanceof Server) await this.#workers.tell({ type: "close", id, host });
+    if (socket instanceof Server) await this.#workers.broadcast({ type: "close", id, host });
   }
 
   async #close(id: string): Promise<void> {

@@ -5,7 +5,7 @@ import { readJson, sendJson } from "../control/json-lines.ts";
 import {
   fingerprintOf,
   type ListenerReport,
-  type Notice,
+  type RelayMessage,
   type Ping,
   type Reply,
   type Request,
@@ -19,7 +19,7 @@ import { tuneProcess } from "../tuning.ts";
 import type { RelayChange, RelayCredentials } from "../types.ts";
 import { Forwarder } from "./forwarder.ts";
 import { createLoadMeter } from "./load-meter.ts";
-import { Ports } from "./ports.ts";
+import { ListenerPorts } from "./ports.ts";
 import { Workers } from "./workers.ts";
 
 /** The first process of a relay. It talks to the controller, opens the ports, starts workers, and forwards traffic. */
@@ -32,7 +32,7 @@ class Primary {
   readonly #settings: RelaySettings;
   readonly #forwarder: Forwarder;
   readonly #workers: Workers;
-  readonly #ports: Ports;
+  readonly #ports: ListenerPorts;
   readonly #server = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket));
   readonly #controllers = new Set<Socket>();
   readonly #measureLoad = createLoadMeter();
@@ -45,7 +45,7 @@ class Primary {
     this.#settings = settings;
     this.#forwarder = new Forwarder(settings.command);
     this.#workers = new Workers(settings.command);
-    this.#ports = new Ports(this.#forwarder, this.#workers);
+    this.#ports = new ListenerPorts(this.#forwarder, this.#workers);
   }
 
   start(): void {
@@ -120,14 +120,14 @@ class Primary {
 
   async #apply(change: RelayChange): Promise<void> {
     this.#forwarder.apply(change);
-    await this.#workers.tell({ type: "apply", change });
+    await this.#workers.broadcast({ type: "apply", change });
     await this.#updatePorts([...changedIds(change.listeners)]);
   }
 
   async #setCredentials(credentials: RelayCredentials): Promise<void> {
     this.#credentials = credentials;
     this.#forwarder.setCredentials(credentials);
-    await this.#workers.tell({ type: "credentials", credentials });
+    await this.#workers.broadcast({ type: "credentials", credentials });
     await this.#updatePorts([]);
   }
 
@@ -139,7 +139,7 @@ class Primary {
       await this.#ports.openPeerPort(peerAddress);
     const { peerPort } = this.#ports;
     if (listeners.length === 0 && peerPort === before) return;
-    const notice: Notice = { type: "ports", ports: { peerPort, listeners } };
+    const notice: RelayMessage = { type: "ports", ports: { peerPort, listeners } };
     for (const socket of this.#controllers) sendJson(socket, notice);
   }
 
@@ -160,8 +160,8 @@ class Primary {
   async #gatherReports(): Promise<void> {
     const { capacity, failures } = this.#forwarder;
     const processes = (capacity.processes = this.#workers.size + 1);
-    this.#forwarder.makeRoom();
-    for (const { report } of await this.#workers.tell({ type: "report", processes }))
+    this.#forwarder.shedIdleConnections();
+    for (const { report } of await this.#workers.broadcast({ type: "report", processes }))
       if (report !== undefined) failures.merge(report);
   }
 
@@ -169,7 +169,7 @@ class Primary {
     const { processesMin, processesMax } = this.#settings;
     const processes = this.#workers.size + 1;
     if (this.#isRetired || processes >= processesMax) return false;
-    const loads = (await this.#workers.tell({ type: "load" })).map(({ load = 0 }) => load);
+    const loads = (await this.#workers.broadcast({ type: "load" })).map(({ load = 0 }) => load);
     const isBusy = Math.min(this.#measureLoad(), ...loads) >= BUSY_SHARE;
     this.#busyRounds = isBusy ? this.#busyRounds + 1 : 0;
     return this.#busyRounds >= BUSY_ROUNDS || processes < processesMin;

@@ -38,7 +38,7 @@ export function runWorker(command: readonly [string, ...string[]]): void {
     if (request.type === "stats") return { stats: forwarder.stats };
     if (request.type === "report") {
       forwarder.capacity.processes = request.processes;
-      forwarder.makeRoom();
+      forwarder.shedIdleConnections();
       return { report: forwarder.failures.take() };
     }
     if (request.type === "apply") forwarder.apply(request.change);

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Server } from "node:net";
 import type { HoldCounts, RouteStats } from "../http-types.ts";
-import { ANSWER_TIMEOUT_MS } from "../limits.ts";
+import { PROCESS_RESPONSE_TIMEOUT_MS } from "../limits.ts";
 import type { RelayStats } from "../types.ts";
 import { watchProcess } from "../watchdog.ts";
 import type { WorkerReply, WorkerRequest } from "./worker.ts";
@@ -22,7 +22,7 @@ export class Workers {
   /** Resolves when the new process runs. It gets no requests before `add`. */
   async start(): Promise<Worker> {
     const worker = new Worker(this.#command, () => this.#all.delete(worker));
-    const timer = setTimeout(() => worker.child.kill("SIGKILL"), ANSWER_TIMEOUT_MS);
+    const timer = setTimeout(() => worker.child.kill("SIGKILL"), PROCESS_RESPONSE_TIMEOUT_MS);
     await worker.ask({ role: "worker", command: this.#command });
     clearTimeout(timer);
     worker.watch();
@@ -34,13 +34,13 @@ export class Workers {
   }
 
   /** Sends the request to all workers. One that has ended replies with an empty object. */
-  tell(request: WorkerRequest, server?: Server): Promise<WorkerReply[]> {
+  broadcast(request: WorkerRequest, server?: Server): Promise<WorkerReply[]> {
     return Promise.all(Array.from(this.#all, (worker) => worker.ask(request, server)));
   }
 
   /** Adds the counters of all workers to `own`. */
   async stats(own: RelayStats): Promise<RelayStats> {
-    const replies = await this.tell({ type: "stats" });
+    const replies = await this.broadcast({ type: "stats" });
     return sumStats([own, ...replies.flatMap(({ stats }) => stats ?? [])]);
   }
 

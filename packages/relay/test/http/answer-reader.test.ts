@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { AnswerReader } from "../../src/http/targets/answer-reader.ts";
+import { ResponseParser } from "../../src/http/targets/response-parser.ts";
 
 /** Reads the text in pieces of these sizes. */
 function read(text: string, sizes: readonly number[]): object {
   const result = { heads: [] as object[], body: "", used: 0, isInvalid: false };
-  const reader = new AnswerReader(
+  const reader = new ResponseParser(
     {
       onInterim: () => undefined,
       onHead: (head) => result.heads.push(head),

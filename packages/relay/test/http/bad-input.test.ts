@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { describe, expect, test } from "vitest";
 import { networkOf } from "../../src/http/clients/client.ts";
-import { Shares } from "../../src/http/shares.ts";
+import { FairShareLimiter } from "../../src/http/fair-share.ts";
 import { CANCELS_MAX, HEAD_BYTES_MAX, HEAD_FIELDS_MAX, STREAMS_MAX } from "../../src/limits.ts";
 import { dial, serve } from "../support.ts";
 import {
@@ -187,7 +187,7 @@ test("never gives bytes behind an answer to the next client", async () => {
 });
 
 test("one key gets half of the places that others leave", () => {
-  const shares = new Shares(100);
+  const shares = new FairShareLimiter(100);
   const fill = (key: string): number => {
     let count = 0;
     for (; shares.hasRoom(key); count++) shares.take(key);

@@ -92,7 +92,7 @@ test("short of memory, it refuses new connections, closes the longest idle ones,
   expect(forwarder.failures.take().isFull).toBe(true);
 
   vi.advanceTimersByTime(1_000);
-  forwarder.makeRoom();
+  forwarder.shedIdleConnections();
   expect(forwarder.stats.idleClosedTotal).toBe(2);
   await Promise.all([restOf(oldest), once(session, "goaway")]);
   release();
@@ -107,11 +107,11 @@ test("the controller reports a full relay once, until a quiet minute has passed"
   const seen: boolean[] = [];
   known.subscribe(() => seen.push(known.isFull));
   for (const isFull of [false, true, false, true, false]) {
-    known.noteRoom(isFull);
+    known.setFull(isFull);
     vi.advanceTimersByTime(limits.FULL_MS / 2);
   }
   expect(seen).toEqual([true]);
-  known.noteRoom(false);
+  known.setFull(false);
   expect(seen).toEqual([true, false]);
   expect([logger.warn.mock.calls.length, logger.info.mock.calls.length]).toEqual([1, 1]);
 });

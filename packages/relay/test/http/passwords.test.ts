@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { REFUSALS } from "../../src/http/answers.ts";
+import { REFUSALS } from "../../src/http/local-responses.ts";
 import { PasswordProcess } from "../../src/http/routing/password-process.ts";
-import { Passwords } from "../../src/http/routing/passwords.ts";
+import { BasicAuthenticator } from "../../src/http/routing/passwords.ts";
 import { PASSWORD_CHECKS_MAX } from "../../src/limits.ts";
 import { SHOP } from "./support.ts";
 
@@ -10,9 +10,9 @@ const ROUTE = { ...SHOP, htpasswd: `# users\r\nann:${HASH}\r\n` };
 const basic = (text: string): string => `Basic ${Buffer.from(text).toString("base64")}`;
 
 /** Each user's password is `right`. */
-function setUp(): { passwords: Passwords; compared: string[] } {
+function setUp(): { passwords: BasicAuthenticator; compared: string[] } {
   const compared: string[] = [];
-  const passwords = new Passwords({
+  const passwords = new BasicAuthenticator({
     compare: ({ password, isKnown }) => {
       compared.push(password);
       return Promise.resolve(isKnown && password === "right");
@@ -57,7 +57,7 @@ test("a client with many guesses leaves room for others, and routes take turns",
 test.for(["/no/such/program", "false"])(
   "refuses if the process for hashes fails: %s",
   async (program) => {
-    const passwords = new Passwords(new PasswordProcess([program]));
+    const passwords = new BasicAuthenticator(new PasswordProcess([program]));
     for (let count = 0; count < 2; count++)
       expect(await passwords.check(ROUTE, basic("ann:right"), "client")).toBe(REFUSALS.noCheck);
   },

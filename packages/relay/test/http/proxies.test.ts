@@ -2,7 +2,7 @@ import * as http2 from "node:http2";
 import { connect } from "node:net";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { REFUSALS } from "../../src/http/answers.ts";
+import { REFUSALS } from "../../src/http/local-responses.ts";
 import { proxyHeader } from "../../src/forward/proxy-header.ts";
 import { parseProxyHeader } from "../../src/forward/read-proxy-header.ts";
 import type { TrustedProxies } from "../../src/index.ts";

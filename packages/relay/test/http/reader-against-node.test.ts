@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type Fields, isForwarded } from "../../src/http/fields.ts";
-import { AnswerReader } from "../../src/http/targets/answer-reader.ts";
+import { ResponseParser } from "../../src/http/targets/response-parser.ts";
 
 /** What a reader has made of an answer, on a connection that closes after it. */
 interface Reading {
@@ -27,7 +27,7 @@ function piecesOf(text: string, sizes: readonly number[]): Buffer[] {
 
 function readOwn(method: string, pieces: readonly Buffer[]): { own: Reading; used: number } {
   const own: Reading = { interims: [], body: "", end: "cut off" };
-  const reader = new AnswerReader(
+  const reader = new ResponseParser(
     {
       onInterim: (status) => own.interims.push(status),
       onHead: ({ status, fields }) => Object.assign(own, { status, fields }),

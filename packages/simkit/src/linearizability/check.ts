@@ -3,7 +3,7 @@ import type { Operation, SequentialModel } from "./operation.ts";
 import { Search } from "./search.ts";
 
 /** Result of a check. @sealed */
-export type Verdict<Input, Output> =
+export type LinearizabilityResult<Input, Output> =
   | { readonly kind: "linearizable" }
   /** No order of the operations explains their outputs. */
   | {
@@ -29,8 +29,8 @@ export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
   { statesMax = linearizationStatesMaxDefault }: { readonly statesMax?: number } = {},
-): Verdict<Input, Output> {
-  let undecided: Verdict<Input, Output> | undefined;
+): LinearizabilityResult<Input, Output> {
+  let undecided: LinearizabilityResult<Input, Output> | undefined;
   for (const [partition, operations] of partsOf(model, history)) {
     const search = new Search(model, operations, statesMax);
     const outcome = search.run();

@@ -13,7 +13,7 @@ export type ResumeTasks = "none" | "safe" | "all";
 export const RESUME_TASKS: readonly ResumeTasks[] = ["none", "safe", "all"];
 
 /** What happened to the node during an outage in which the managers may have replaced its tasks. */
-export interface Circumstances {
+export interface OutageContext {
   readonly resumeTasks: ResumeTasks;
   /** Whether the machine was rebooted since the last contact with a manager. */
   readonly isRebooted: boolean;
@@ -24,7 +24,7 @@ export interface Circumstances {
 }
 
 /** Why a task must not start without managers, or `undefined` if it may. */
-export function whyWaiting(task: Task, now: Circumstances): string | undefined {
+export function whyWaiting(task: Task, now: OutageContext): string | undefined {
   if (now.resumeTasks === "all") return undefined;
   const risk = riskOf(task);
   if (risk !== undefined && (now.isRebooted || now.wasFoundStopped || now.isCutOff))

@@ -15,7 +15,7 @@ import {
 import { readDiskSpace } from "../system/disk-space.ts";
 import { readText } from "../system/files.ts";
 import { FolderCache } from "./folder-cache.ts";
-import { Tree } from "./tree.ts";
+import { SafeTreeWriter } from "./tree.ts";
 
 export interface BundleStoreOptions {
   /** An absolute path. Created when it is needed. */
@@ -140,12 +140,12 @@ export class BundleStore {
   async #assemble(digest: string, folder: string, signal: AbortSignal): Promise<void> {
     const { readLayers, unpackLayer } = await import("./unpack.ts");
     const layers = await readLayers(digest, this.#fetch(digest, digest, signal));
-    const tree = await Tree.create(join(folder, "files"));
+    const tree = await SafeTreeWriter.create(join(folder, "files"));
     for (const layer of layers) {
       await this.#cache.provide(layer.digest, signal, async (own) => {
         await requireSpace(own, layer);
         const content = this.#fetch(digest, layer.digest, signal);
-        await unpackLayer(layer, content, await Tree.create(join(own, "files")));
+        await unpackLayer(layer, content, await SafeTreeWriter.create(join(own, "files")));
       });
       await tree.addTree(this.pathOf(layer.digest));
     }

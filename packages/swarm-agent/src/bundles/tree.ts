@@ -23,7 +23,7 @@ import { isRoot } from "../system/processes.ts";
  *
  * Its methods throw ExecutorError `spec-unsupported` for an entry that breaks these rules, and the errors of the system.
  */
-export class Tree {
+export class SafeTreeWriter {
   readonly #root: string;
   /** The folders created by this writer, which are therefore not symlinks. */
   readonly #folders = new Set<string>(["."]);
@@ -33,9 +33,9 @@ export class Tree {
     this.#root = root;
   }
 
-  static async create(root: string): Promise<Tree> {
+  static async create(root: string): Promise<SafeTreeWriter> {
     await makeFolder(root);
-    return new Tree(root);
+    return new SafeTreeWriter(root);
   }
 
   async addFolder(name: string, access?: Owner): Promise<void> {

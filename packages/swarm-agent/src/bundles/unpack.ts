@@ -6,7 +6,7 @@ import { extract } from "tar-stream";
 import { at, listAt, numberAt, textAt } from "../base/json.ts";
 import { unsupported } from "../errors.ts";
 import { BUNDLE_MANIFEST_BYTES_MAX } from "../limits.ts";
-import type { Tree } from "./tree.ts";
+import type { SafeTreeWriter } from "./tree.ts";
 
 /** Reads the manifest of a bundle. @throws ExecutorError `spec-unsupported` for another artifact. */
 export async function readLayers(
@@ -33,7 +33,7 @@ export async function readLayers(
 export async function unpackLayer(
   layer: BlobReference,
   content: AsyncIterable<Uint8Array>,
-  tree: Tree,
+  tree: SafeTreeWriter,
 ): Promise<void> {
   const parser = extract();
   const source = Readable.from(checked(layer, content), { objectMode: false });

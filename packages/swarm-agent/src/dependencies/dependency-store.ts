@@ -7,12 +7,12 @@ import {
   STORE_CLOSE_MS_MAX,
   STORE_ON_DISK_DELAY_MS,
   STORE_IN_MEMORY_DELAY_MS,
-  STORE_ITEMS_PER_TURN,
+  STORE_ITEMS_PER_SLICE,
 } from "../limits.ts";
 import { nodeRecordFiles, type RecordFiles } from "../system/record-files.ts";
 import { memoryFilesOf } from "./memory-files.ts";
 import { forDisk, type SecretsOnDisk } from "./secrets-on-disk.ts";
-import { type Group, GROUPS, StoredCopy } from "./stored-copy.ts";
+import { type Group, GROUPS, DependencyCache } from "./dependency-cache.ts";
 
 /** `AgentOptions` describes the members, and their defaults. */
 export interface DependencyStoreOptions {
@@ -32,8 +32,8 @@ export interface DependencyStoreOptions {
 export class DependencyStore {
   readonly #options: DependencyStoreOptions;
   readonly #items = noItems();
-  readonly #memory: StoredCopy | undefined;
-  readonly #disk: StoredCopy;
+  readonly #memory: DependencyCache | undefined;
+  readonly #disk: DependencyCache;
   #allowed: SecretsOnDisk = "none";
   #applied: Promise<void> = Promise.resolve();
   #hasItems = false;
@@ -47,7 +47,7 @@ export class DependencyStore {
     this.#options = options;
     this.#memory =
       memoryFiles &&
-      new StoredCopy({
+      new DependencyCache({
         ...common,
         place: "memory",
         files: memoryFiles,
@@ -55,7 +55,7 @@ export class DependencyStore {
         delayMs: STORE_IN_MEMORY_DELAY_MS,
         storable: (item) => item,
       });
-    this.#disk = new StoredCopy({
+    this.#disk = new DependencyCache({
       ...common,
       place: "disk",
       files: recordFiles ?? nodeRecordFiles,
@@ -108,7 +108,7 @@ export class DependencyStore {
     let count = 0;
     for (const item of dependencies) {
       items[groupOf(item.kind)].set(dependencyKey(item), item);
-      if (++count % STORE_ITEMS_PER_TURN === 0) await sleep(this.#options.clock, 0);
+      if (++count % STORE_ITEMS_PER_SLICE === 0) await sleep(this.#options.clock, 0);
     }
     Object.assign(this.#items, items);
     this.#hasItems = true;

@@ -23,7 +23,7 @@ export class Journal {
   #generation = "";
   #fileCount = 0;
   /** Characters of changes that still fit into the generation. */
-  #room = 0;
+  #remainingChars = 0;
 
   constructor(files: RecordFiles, folder: string) {
     this.#files = files;
@@ -32,12 +32,12 @@ export class Journal {
 
   /** Whether changes can be appended. If not, only `replace` may be called. */
   get canAppend(): boolean {
-    return this.#room > 0;
+    return this.#remainingChars > 0;
   }
 
   /** Resets the journal's state. Call it when the folder is removed. */
   forget(): void {
-    this.#room = 0;
+    this.#remainingChars = 0;
   }
 
   /** `undefined` if nothing is stored. @throws if a file is damaged or missing. */
@@ -51,7 +51,7 @@ export class Journal {
 
   /** Begins a new generation, and then removes the earlier ones. */
   async replace(items: Iterable<Dependency>): Promise<void> {
-    this.#room = 0;
+    this.#remainingChars = 0;
     const earlier = await this.#generations();
     this.#generation = join(this.#folder, String((earlier[0] ?? 0) + 1));
     this.#fileCount = 0;
@@ -64,13 +64,13 @@ export class Journal {
       await this.#files.removeFolder(join(this.#folder, String(generation)));
     // Otherwise a power loss could bring back a removed secret.
     if (earlier.length > 0) await this.#files.sync?.(this.#folder);
-    this.#room = Math.max(size, JOURNAL_CHANGES_CHARS_MIN);
+    this.#remainingChars = Math.max(size, JOURNAL_CHANGES_CHARS_MIN);
   }
 
   async append(entries: Iterable<JournalEntry>): Promise<void> {
-    const room = this.#room;
-    this.#room = 0;
-    this.#room = room - Math.max(await this.#write(entries), JOURNAL_FILE_COST);
+    const remainingChars = this.#remainingChars;
+    this.#remainingChars = 0;
+    this.#remainingChars = remainingChars - Math.max(await this.#write(entries), JOURNAL_FILE_COST);
   }
 
   /** Newest first. */

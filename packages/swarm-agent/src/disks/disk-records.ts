@@ -5,12 +5,12 @@ import { dirname, join } from "node:path";
 import { at, entriesAt, textAt } from "../base/json.ts";
 import { PLACES_PER_DISK_MAX } from "../limits.ts";
 import { ignoreMissing, syncEntries, writeFileAtomically } from "../system/files.ts";
-import type { Location } from "./locate.ts";
+import type { DiskLocation } from "./locate.ts";
 
 const SLUG_LENGTH_MAX = 24;
 
 /** The state of a path or volume when its disk was last mounted. */
-export interface DiskRecord extends Location {
+export interface DiskRecord extends DiskLocation {
   readonly hadFiles: boolean;
 }
 

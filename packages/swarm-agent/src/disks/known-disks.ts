@@ -9,25 +9,25 @@ import { type AgentLogger, silentLogger } from "../events.ts";
 import { EMPTY_FOLDERS_CHECK_MS } from "../limits.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { type DiskRecord, readRecords, recordFileOf, writeRecord } from "./disk-records.ts";
-import { locate, type Machine, type Sight, thisMachine } from "./locate.ts";
-import { lossAbove, lossOf } from "./losses.ts";
+import { locate, type DiskProbe, type PathStatus, localDiskProbe } from "./locate.ts";
+import { lossAbove, lossOf } from "./disk-loss.ts";
 
 /** The folder of the disk records. The dot avoids a clash with the task folders beside it. */
 export const RECORDS_FOLDER = "disks.d";
 
 /** Ephemeral mount points, whose files are not expected to persist. */
-const PASSING_MOUNT_POINT = /^\/(?:|tmp|var\/tmp|dev\/shm|run|run\/user\/\d+)$/;
+const EPHEMERAL_MOUNT_POINT = /^\/(?:|tmp|var\/tmp|dev\/shm|run|run\/user\/\d+)$/;
 
 export interface KnownDisksOptions {
   /** The records are in a folder below it. Without it, the node remembers nothing. */
   readonly directory: string | undefined;
   readonly clock: AgentClock;
   readonly logger?: AgentLogger | undefined;
-  readonly machine?: Machine | undefined;
+  readonly machine?: DiskProbe | undefined;
 }
 
 /** A volume or host path whose data outlives a task. */
-export interface Place {
+export interface DataLocation {
   /** A path of the host, or the name of a volume. */
   readonly name: string;
   readonly path: string;
@@ -41,7 +41,7 @@ export class KnownDisks {
   readonly #folder: string | undefined;
   readonly #inTurn = atMost(1);
   /** The locations on data disks that were empty at the last check. */
-  readonly #empty = new Map<string, Place>();
+  readonly #empty = new Map<string, DataLocation>();
   #opened: AbortController | undefined;
 
   constructor(options: KnownDisksOptions) {
@@ -54,7 +54,7 @@ export class KnownDisks {
   }
 
   /** Describes a missing disk of these locations, and how to proceed without it. Records the disks that are mounted. */
-  async findMissing(places: readonly Place[]): Promise<string | undefined> {
+  async findMissing(places: readonly DataLocation[]): Promise<string | undefined> {
     for (const place of places) {
       const missing = await this.#check(place);
       if (missing !== undefined) return missing;
@@ -89,21 +89,22 @@ export class KnownDisks {
     this.#opened?.abort();
   }
 
-  async #check(place: Place): Promise<string | undefined> {
+  async #check(place: DataLocation): Promise<string | undefined> {
     if (this.#folder === undefined) return undefined;
     this.#empty.delete(place.name);
-    const sight = await locate(this.#options.machine ?? thisMachine, place.path);
+    const status = await locate(this.#options.machine ?? localDiskProbe, place.path);
     const records = await readRecords(this.#folder);
     const before = records.get(place.name);
-    const loss = (before && lossOf(before, sight, place)) ?? lossAbove(sight, records);
+    const loss = (before && lossOf(before, status, place)) ?? lossAbove(status, records);
     if (loss !== undefined) {
       const what = place.name.startsWith("/") ? place.name : `volume ${place.name}`;
       const use = what === loss.mountPoint ? "" : `, and ${what} belongs on it`;
       const file = recordFileOf(this.#folder, loss.mountPoint);
       return `the disk at ${loss.mountPoint} ${loss.state}${use}. To continue without that disk, delete ${file} on the node`;
     }
-    const record = recordOf(sight, before);
-    if (record?.hadFiles === false && sight.content === "empty") this.#empty.set(place.name, place);
+    const record = recordOf(status, before);
+    if (record?.hadFiles === false && status.content === "empty")
+      this.#empty.set(place.name, place);
     if (!isDeepStrictEqual(record, before)) await this.#store(place.name, record);
     return undefined;
   }
@@ -125,9 +126,9 @@ export class KnownDisks {
   }
 }
 
-function recordOf(sight: Sight, before: DiskRecord | undefined): DiskRecord | undefined {
-  const { realPath, mountPoint, isOnRootDisk, identity, content } = sight;
-  if (PASSING_MOUNT_POINT.test(mountPoint)) return undefined;
+function recordOf(status: PathStatus, before: DiskRecord | undefined): DiskRecord | undefined {
+  const { realPath, mountPoint, isOnRootDisk, identity, content } = status;
+  if (EPHEMERAL_MOUNT_POINT.test(mountPoint)) return undefined;
   const hadFiles = content === "unknown" ? before?.hadFiles === true : content === "files";
   return { realPath, mountPoint, isOnRootDisk, identity, hadFiles };
 }

@@ -10,7 +10,7 @@ const REMOTE_TYPE = /^(?:nfs\d?|cifs|smb3|ceph|9p|afs|lustre|fuse(?:\..*)?)$/;
 const MEMORY_TYPE = /^(?:tmpfs|ramfs)$/;
 
 /** Where the files of a path are. */
-export interface Location {
+export interface DiskLocation {
   /** The path without symbolic links. */
   readonly realPath: string;
   /** Where its file system is mounted. */
@@ -22,7 +22,7 @@ export interface Location {
 }
 
 /** Inspects a machine's disks. Tests substitute their own. */
-export interface Machine {
+export interface DiskProbe {
   /** Empty on a system without `/proc`. */
   mounts(): Promise<readonly Mount[]>;
   /** When the folder was created. */
@@ -30,7 +30,7 @@ export interface Machine {
 }
 
 /** The machine that this process runs on. */
-export const thisMachine: Machine = {
+export const localDiskProbe: DiskProbe = {
   mounts: () => Promise.resolve().then(readMounts),
   birthOf: async (folder) => {
     const stats = await stat(folder, { bigint: true }).catch(() => undefined);
@@ -39,7 +39,7 @@ export const thisMachine: Machine = {
 };
 
 /** The mount of a path, and whether the path contains files. */
-export interface Sight extends Location {
+export interface PathStatus extends DiskLocation {
   /** `unknown` if this process lacks permission, or the file system is remote. */
   readonly content: "files" | "empty" | "missing" | "unknown";
   /** All mount points of the machine. */
@@ -47,10 +47,10 @@ export interface Sight extends Location {
 }
 
 /** Finds the disk of a path, which need not exist. It needs no root, because every user may read the mount table. */
-export async function locate(machine: Machine, path: string): Promise<Sight> {
+export async function locate(machine: DiskProbe, path: string): Promise<PathStatus> {
   let mounts = await machine.mounts();
   const realPath = await followLinks(path, mounts);
-  const content = isRemote(mounts, realPath) ? "unknown" : await contentOf(realPath);
+  const content = isRemote(mounts, realPath) ? "unknown" : await probeContent(realPath);
   // Reading the content has triggered the automounter.
   if (mountAt(mounts, realPath)?.type === "autofs") mounts = await machine.mounts();
   const top = mountAt(mounts, realPath);
@@ -68,7 +68,7 @@ export async function locate(machine: Machine, path: string): Promise<Sight> {
   };
 }
 
-async function contentOf(path: string): Promise<Sight["content"]> {
+async function probeContent(path: string): Promise<PathStatus["content"]> {
   const isEmpty = await isEmptyFolder(path);
   if (typeof isEmpty === "boolean") return isEmpty ? "empty" : "files";
   return isEmpty ?? "unknown";

@@ -3,7 +3,7 @@ import type { NodeCondition } from "@waggle/swarm-state";
 import { repeat } from "../base/waits.ts";
 import { textOf } from "../errors.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../limits.ts";
-import { diskProblemOf } from "../system/disk-problem.ts";
+import { checkDisk } from "../system/check-disk.ts";
 import { ignoreCodes, isAccessible } from "../system/files.ts";
 import { EXT4_STOPPED, readMounts, readOnlyCause } from "../system/mount-table.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
@@ -11,14 +11,14 @@ import { findClosedNetworks } from "./networks/engine-networks.ts";
 import type { ExecutorParts } from "./parts.ts";
 
 /** Checks the disk of the Engine's root folder without writing to it, and describes any problem. Also returns `undefined` if this process cannot see the folder. */
-async function rootProblemOf(root: string, hadProblem: boolean): Promise<string | undefined> {
+async function checkRootDisk(root: string, hadProblem: boolean): Promise<string | undefined> {
   const tryWrite = async (): Promise<void> => {
     // Only root may write there, but others may ask for the free space.
     await access(root, constants.W_OK).catch(ignoreCodes("EACCES"));
     if (await hasFailedExt4(root)) throw Object.assign(new Error("read-only"), { code: "EROFS" });
   };
   const isVisible = await isAccessible(root);
-  const problem = isVisible ? await diskProblemOf(root, tryWrite, hadProblem) : undefined;
+  const problem = isVisible ? await checkDisk(root, tryWrite, hadProblem) : undefined;
   return problem && `the disk of the Docker Engine (${root}) ${problem}`;
 }
 
@@ -74,7 +74,7 @@ export class EngineConditions {
     let root = "";
     await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, async () => {
       root = watch.info()?.rootFolder ?? root;
-      const problem = await rootProblemOf(root, this.#diskProblem !== undefined);
+      const problem = await checkRootDisk(root, this.#diskProblem !== undefined);
       if (problem === this.#diskProblem || signal.aborted) return;
       this.#diskProblem = problem;
       if (problem === undefined) logger.info("the disk of the Docker Engine can be written again");

@@ -5,7 +5,7 @@ import { ExecutorError } from "../errors.ts";
 import { isAccessible } from "../system/files.ts";
 import type { EngineClient } from "./engine/client.ts";
 import { readEngineInfo } from "./engine/info.ts";
-import { seesPath } from "./engine/sees-path.ts";
+import { seesPath } from "./engine/path-visibility.ts";
 
 /** The folder for bundles: in `directory`, or else in the Engine's own folder, if both sides can use that. @throws EngineError */
 export async function chooseBundleFolder(

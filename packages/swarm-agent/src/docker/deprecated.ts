@@ -2,4 +2,4 @@
 export {
   /** @deprecated Internal to Waggle's packages. */
   provideSteadySocket,
-} from "./socket/steady-socket.ts";
+} from "./socket/socket-proxy.ts";

@@ -2,12 +2,12 @@ import { dirname, join } from "node:path";
 import { type Mount, type Task, TaskAccessError } from "@waggle/swarm-state";
 import type { TemplateNode } from "../base/templates.ts";
 import type { KnownDisks } from "../disks/known-disks.ts";
-import { dataMountsOf, hostPlaceOf, needsNoFiles } from "../disks/task-places.ts";
+import { dataMountsOf, hostLocationOf, needsNoFiles } from "../disks/data-locations.ts";
 import { textOf } from "../errors.ts";
 import { isEmptyFolder } from "../system/files.ts";
 import { isWithin } from "../system/mount-table.ts";
 import type { EngineClient } from "./engine/client.ts";
-import { isEngineAway, toStepError } from "./engine/errors.ts";
+import { isEngineUnreachable, toStepError } from "./engine/errors.ts";
 import { readEngineInfo } from "./engine/info.ts";
 import { type EngineVolume, inspectVolume } from "./engine/volumes.ts";
 import type { EngineWatch } from "./engine/watch.ts";
@@ -58,9 +58,13 @@ export class EngineDisks {
   /** Checks that the volume's disk is mounted, so that no copy uses the bare mount point. @throws TaskAccessError `failed` if the volume's disk is missing. */
   async requireDiskOf(volumeName: string): Promise<void> {
     const missing = await this.#findMissing(mountOf(volumeName)).catch((cause: unknown) => {
-      throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
-        cause,
-      });
+      throw new TaskAccessError(
+        isEngineUnreachable(cause) ? "unavailable" : "failed",
+        textOf(cause),
+        {
+          cause,
+        },
+      );
     });
     if (missing !== undefined) throw new TaskAccessError("failed", missing);
   }
@@ -75,11 +79,11 @@ export class EngineDisks {
     signal?: AbortSignal,
   ): Promise<string | undefined> {
     if (!this.known.isEnabled) return undefined;
-    if (mount.type === "bind") return this.known.findMissing(hostPlaceOf(mount, task));
+    if (mount.type === "bind") return this.known.findMissing(hostLocationOf(mount, task));
     const { source: name } = mount;
     const volume = await inspectVolume(this.#parts.engine, name, signal);
     // The Engine ignores the options of a mount if the volume exists.
-    const hostPlaces = hostPlaceOf(
+    const hostPlaces = hostLocationOf(
       volume === undefined ? mount : withOptionsOf(volume, mount),
       task,
     );

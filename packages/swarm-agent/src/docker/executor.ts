@@ -11,7 +11,10 @@ import type { AttachmentOptions, ContainerAttachments } from "./attachments/type
 import { EngineConditions } from "./conditions.ts";
 import { chooseBundleFolder, removeBundlesAtEngine } from "./confined-engine.ts";
 import { ContainerController } from "./container/controller.ts";
-import { createEndedStopper, setContainerAside } from "./container/ended-containers.ts";
+import {
+  createStrayContainerStopper,
+  retainPreviousContainer,
+} from "./container/ended-containers.ts";
 import type { EngineData } from "./data/engine-data.ts";
 import { EngineDisks } from "./engine-disks.ts";
 import { VolumeInventory } from "./data/inventory.ts";
@@ -29,7 +32,7 @@ import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
 import type { ExecutorParts } from "./parts.ts";
-import { Pauses } from "./pauses/pauses.ts";
+import { PauseRegistry } from "./pauses/pauses.ts";
 import { ExitPoll } from "./processes/exit-poll.ts";
 import { createLocalProcesses } from "./processes/local-processes.ts";
 import { TaskSockets } from "./socket/task-sockets.ts";
@@ -57,7 +60,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
   const { bundles, disks, engine, images, watch } = parts;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
   const conditions = new EngineConditions(parts);
-  const stopEnded = createEndedStopper(parts, options.nodeId);
+  const stopEnded = createStrayContainerStopper(parts, options.nodeId);
   let openVolumes: OpenVolumes | undefined;
   const inventory = new VolumeInventory(parts);
   let data: EngineData | undefined;
@@ -68,7 +71,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     supports: (task) => executorFor(task.spec.container.image) === "docker",
     controller: (task, context) =>
       Promise.resolve(new ContainerController({ task, context, parts })),
-    reset: (task) => setContainerAside(engine, task),
+    reset: (task) => retainPreviousContainer(engine, task),
     missingDiskOf: (task, { signal }) => disks.missingDiskOf(task, signal),
     attach: (task, streams) => attach(engine, task, streams),
     heldTaskIds: () => heldTaskIds(parts, ownLabel),
@@ -174,7 +177,7 @@ function createParts(options: DockerExecutorOptions): ExecutorParts {
     watch,
     processes: createLocalProcesses(socketPath, options.directory),
     exits: new ExitPoll(clock),
-    pauses: new Pauses(engine, clock, options.directory),
+    pauses: new PauseRegistry(engine, clock, options.directory),
     disks: new EngineDisks({ engine, watch, node, known }),
     images: new ImageStore({ engine, clock, logger, artifacts: options.artifacts }),
     logLimits: new LogLimits(engine, watch, nodeId),

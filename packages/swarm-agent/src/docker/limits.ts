@@ -5,10 +5,10 @@ export const API_MINOR_MAX = 51;
 export const API_MINOR_MIN = 41;
 
 /** Simultaneous short calls to the Engine; the others wait. More would hardly start containers faster. */
-export const CALLS_AT_ONCE_MAX = 16;
+export const CONCURRENT_CALLS_MAX = 16;
 
 /** Containers that start at the same time, for each core. */
-export const STARTS_AT_ONCE_PER_CORE = 2;
+export const CONCURRENT_STARTS_PER_CORE = 2;
 
 /** After this time, a start no longer delays others. */
 export const SLOW_START_MS = 2_000;
@@ -20,7 +20,7 @@ export const CALL_TIMEOUT_MS = 120_000;
 export const STOP_MARGIN_MS = 20_000;
 
 /** Largest buffered response: a list of ten thousand containers. */
-export const ANSWER_BYTES_MAX: number = 64 * 1024 * 1024;
+export const RESPONSE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** Longest line in a stream of JSON: an event with all labels of a container. */
 export const JSON_LINE_BYTES_MAX: number = 4 * 1024 * 1024;
@@ -48,7 +48,7 @@ export const INFO_INTERVAL_MS = 15_000;
 export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
 
 /** Delay after a failed inspection of a container. While the Engine is unreachable, its process is checked at this interval. */
-export const LOOK_AGAIN_MS = 1_000;
+export const INSPECT_RETRY_MS = 1_000;
 
 /**
  * How long a task of a job, whose container has ended while the Engine is unreachable, waits to learn its exit code. Other tasks
@@ -106,10 +106,10 @@ export const LOG_FRAME_BYTES_MAX: number = 4 * 1024 * 1024;
 export const ABANDONED_GRACE_SECONDS = 5;
 
 /** Startup timeout of the proxy process that serves the Docker socket in containers. */
-export const STEADY_SOCKET_START_MS = 60_000;
+export const SOCKET_PROXY_START_MS = 60_000;
 
 /** Interval at which a task checks that process, and the process checks whether a task still needs it. */
-export const STEADY_SOCKET_CHECK_MS = 2_000;
+export const SOCKET_PROXY_CHECK_MS = 2_000;
 
 /** Size of one log file of a Compose service's container, unless the service or the Engine has chosen one. */
 export const LOG_FILE_MEGABYTES_MAX = 10;

@@ -10,7 +10,7 @@ import type { TaskFiles } from "./files/task-files.ts";
 import type { ImageStore } from "./images/image-store.ts";
 import type { LogLimits } from "./logs/log-limits.ts";
 import type { EngineNetworks } from "./networks/engine-networks.ts";
-import type { Pauses } from "./pauses/pauses.ts";
+import type { PauseRegistry } from "./pauses/pauses.ts";
 import type { ExitPoll } from "./processes/exit-poll.ts";
 import type { LocalProcesses } from "./processes/local-processes.ts";
 import type { TaskSockets } from "./socket/task-sockets.ts";
@@ -21,7 +21,7 @@ export interface ExecutorParts {
   readonly watch: EngineWatch;
   readonly processes: LocalProcesses;
   readonly exits: ExitPoll;
-  readonly pauses: Pauses;
+  readonly pauses: PauseRegistry;
   readonly disks: EngineDisks;
   readonly images: ImageStore;
   readonly logLimits: LogLimits;

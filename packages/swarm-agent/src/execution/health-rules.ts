@@ -39,7 +39,7 @@ interface UnhealthyStart<T> {
  * Lets a task of a Compose service continue its start, which may be a long migration. Resolves to `undefined` if the task
  * is to be stopped: at the deadline, and immediately for other services.
  */
-export function outlastUnhealthyStart<T>(
+export function tolerateUnhealthyStart<T>(
   { task, clock, output, untilChanged }: UnhealthyStart<T>,
   { signal: step, onProgress }: StepOptions,
 ): Promise<T | undefined> {

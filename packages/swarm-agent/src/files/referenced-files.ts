@@ -11,7 +11,7 @@ import { expandFileTemplate, TemplateError } from "@waggle/swarm-state";
 import type { TemplateNode } from "../base/templates.ts";
 import { ExecutorError, isExecutorError, unsupported } from "../errors.ts";
 import type { FileContents, StepOptions } from "../executor.ts";
-import { expandEarlierTemplate } from "./earlier-template.ts";
+import { expandLegacyTemplate } from "./legacy-template.ts";
 import type { Owner } from "./write-owned.ts";
 
 /** The folder of secrets whose target is a relative name. */
@@ -60,7 +60,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   if (contents === undefined) {
     throw unsupported("this agent does not support secrets and configs");
   }
-  const spec = await specOf(file, contents, options);
+  const spec = await fetchFileSpec(file, contents, options);
   const data = Buffer.from(spec.data, "base64");
   if (spec.templating === undefined) return data;
   const template = { task, node, contentOf: await readAll(task, contents, options) };
@@ -69,7 +69,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
     await nextTurn();
-    const earlier = expandEarlierTemplate(data, template);
+    const earlier = expandLegacyTemplate(data, template);
     if (earlier !== undefined) return earlier;
     const message = `the template of ${kind} ${reference.name} failed: ${error.message}`;
     throw unsupported(message, { cause: error });
@@ -77,7 +77,7 @@ export async function readContent(file: TaskFile, options: Options): Promise<Uin
 }
 
 /** @throws ExecutorError `temporary`, with advice for users, if the node does not have the content. */
-export async function specOf(
+export async function fetchFileSpec(
   { kind, reference }: Pick<TaskFile, "kind" | "reference">,
   contents: FileContents,
   options: StepOptions,
@@ -101,7 +101,7 @@ async function readAll(
 ): Promise<FileTemplateOptions["contentOf"]> {
   const encoded = new Map<string, string>();
   for (const { kind, reference } of referencedFiles(task.spec.container)) {
-    const { data } = await specOf({ kind, reference }, contents, options);
+    const { data } = await fetchFileSpec({ kind, reference }, contents, options);
     encoded.set(`${kind} ${reference.file.name}`, data);
   }
   return (kind, target) => {

@@ -3,7 +3,7 @@ import { logOriginOf, selectsLog } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../clock.ts";
 import { AgentError, textOf } from "../errors.ts";
 import type { LogLine, LogOptions } from "../executor.ts";
-import { hasLog } from "./keeper.ts";
+import { hasLog } from "./log-retainer.ts";
 import { createMatcher } from "./scan.ts";
 import { type LogSource, searchSources } from "./search.ts";
 import {
@@ -13,14 +13,14 @@ import {
   heldSource,
   keptSource,
   meansNoLog,
-  orKept,
+  withRetainedFallback,
   permitted,
 } from "./sources.ts";
-import type { KeptLogStore } from "./store.ts";
+import type { RetainedLogStore } from "./store.ts";
 
 export interface AgentLogsOptions {
   /** The store of retained logs. Without it, a log is deleted with its task. */
-  readonly store: KeptLogStore | undefined;
+  readonly store: RetainedLogStore | undefined;
   /** Includes the tasks that are being removed. */
   readonly held: () => readonly HeldTask[];
   readonly clock: AgentClock;
@@ -51,7 +51,7 @@ export class AgentLogs implements NodeLogs {
 
   /** The log of one task. @throws AgentError `task-unknown`. */
   read(taskId: string, options: LogOptions & Pick<LogSearch, "text">): AsyncGenerator<LogLine> {
-    return orKept(this.#readHeld(taskId, options), async () => {
+    return withRetainedFallback(this.#readHeld(taskId, options), async () => {
       const kept = await findKeptSource(this.#options.store, taskId).catch(() => undefined);
       return kept && linesOf(kept, options);
     });

@@ -1,6 +1,6 @@
 // The disk budget and eviction order of retained logs.
 import type { LogOrigin } from "@waggle/swarm-state";
-import type { KeptLog } from "./kept-log.ts";
+import type { RetainedLog } from "./retained-log.ts";
 import {
   KEPT_BYTES_MAX,
   KEPT_BYTES_MIN,
@@ -15,29 +15,36 @@ import {
 
 const BLOCK_BYTES = 4_096;
 
-export interface DiskSpace {
+export interface DiskBytes {
   readonly totalBytes: number;
   /** Bytes available to unprivileged users. */
   readonly freeBytes: number;
 }
 
-export function bytesOf(logs: readonly KeptLog[]): number {
+export function bytesOf(logs: readonly RetainedLog[]): number {
   return logs.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** The byte budget for all retained logs. It shrinks as other data fills the disk. */
-export function budgetOf({ totalBytes, freeBytes }: DiskSpace, logs: readonly KeptLog[]): number {
+export function budgetOf(
+  { totalBytes, freeBytes }: DiskBytes,
+  logs: readonly RetainedLog[],
+): number {
   const ofFree = Math.max(KEPT_BYTES_MIN, (freeBytes + bytesOf(logs)) * KEPT_FREE_SHARE);
   return Math.min(KEPT_BYTES_MAX, totalBytes * KEPT_DISK_SHARE, ofFree);
 }
 
 /** The maximum size of a new retained log. 0 if the disk is full. */
-export function roomForOne(space: DiskSpace, logs: readonly KeptLog[]): number {
-  const room = Math.min(budgetOf(space, logs), space.freeBytes - KEPT_RESERVE_BYTES);
-  return Math.max(0, Math.floor(room / KEPT_COPIES_MAX));
+export function newLogBytesMax(space: DiskBytes, logs: readonly RetainedLog[]): number {
+  const availableBytes = Math.min(budgetOf(space, logs), space.freeBytes - KEPT_RESERVE_BYTES);
+  return Math.max(0, Math.floor(availableBytes / KEPT_COPIES_MAX));
 }
 
-export function continuesLoop(logs: readonly KeptLog[], task: LogOrigin, atMs: number): boolean {
+export function continuesLoop(
+  logs: readonly RetainedLog[],
+  task: LogOrigin,
+  atMs: number,
+): boolean {
   return logs.some(
     ({ origin, failedAtMs = Infinity }) =>
       origin.serviceId === task.serviceId &&
@@ -48,15 +55,15 @@ export function continuesLoop(logs: readonly KeptLog[], task: LogOrigin, atMs: n
 }
 
 /** Yields the logs to evict: the expired ones, and then repeatedly one from the service that uses the most disk space. */
-export function* surplusOf(
-  logs: readonly KeptLog[],
+export function* logsToEvict(
+  logs: readonly RetainedLog[],
   budget: number,
   nowMs: number,
-): Generator<KeptLog> {
+): Generator<RetainedLog> {
   // A small log counts as larger, so the same rule limits the number of files.
-  const costOf = ({ bytes }: KeptLog): number =>
+  const costOf = ({ bytes }: RetainedLog): number =>
     Math.max(bytes + BLOCK_BYTES, budget / KEPT_LOGS_MAX);
-  const services = new Map<string, { cost: number; logs: KeptLog[] }>();
+  const services = new Map<string, { cost: number; logs: RetainedLog[] }>();
   let total = 0;
   for (const log of logs) {
     if (log.keptAtMs < nowMs - KEPT_LOG_MS) {
@@ -70,7 +77,10 @@ export function* surplusOf(
     total += costOf(log);
   }
   if (total <= budget) return;
-  const shares = [...services.values()].map((each) => ({ ...each, logs: byWorth(each.logs) }));
+  const shares = [...services.values()].map((each) => ({
+    ...each,
+    logs: byRetentionPriority(each.logs),
+  }));
   while (total > budget) {
     const largest = shares.reduce((one, other) => (other.cost > one.cost ? other : one));
     const log = largest.logs.pop();
@@ -82,7 +92,7 @@ export function* surplusOf(
 }
 
 /** Sorts logs by retention priority: the latest first failure, the latest other log, earlier first failures, and then the rest from newest to oldest. */
-function byWorth(logs: readonly KeptLog[]): KeptLog[] {
+function byRetentionPriority(logs: readonly RetainedLog[]): RetainedLog[] {
   const sorted = logs.toSorted((a, b) => b.keptAtMs - a.keptAtMs);
   const causes = sorted.filter((log) => log.isFirstFailure);
   const others = sorted.filter((log) => !log.isFirstFailure);

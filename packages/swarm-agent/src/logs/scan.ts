@@ -1,7 +1,7 @@
 import type { FileHandle } from "node:fs/promises";
 import type { LogSearch } from "@waggle/swarm-state";
 import { atMost } from "../base/waits.ts";
-import { logTurns } from "../execution/turns.ts";
+import { logSlicer } from "../execution/time-slicers.ts";
 import type { LogLine } from "../executor.ts";
 import { createRecordFinder, needleOf } from "./find-records.ts";
 import { SCAN_BYTES, SCAN_DECODED_BYTES, SCAN_READS_MAX, SCAN_RECORD_BYTES_MAX } from "./limits.ts";
@@ -66,7 +66,7 @@ function withBytes<T>(
     const spare = spareBuffers.pop()?.deref() ?? Buffer.allocUnsafe(SCAN_BYTES);
     const buffer = length > spare.length ? Buffer.allocUnsafe(length) : spare;
     const { bytesRead } = await file.read(buffer, 0, length, position);
-    await logTurns.pause();
+    await logSlicer.pause();
     const result = use(buffer.subarray(0, bytesRead));
     spareBuffers.push(new WeakRef(spare));
     return result;

@@ -1,8 +1,8 @@
 // Merges the matches of many logs by time.
 import type { LogFinding, LogOrigin, LogSearch } from "@waggle/swarm-state";
-import { logTurns } from "../execution/turns.ts";
+import { logSlicer } from "../execution/time-slicers.ts";
 import type { LogLine } from "../executor.ts";
-import { LastTimes } from "./last-times.ts";
+import { TailCounter } from "./tail-counter.ts";
 import { SEARCH_TAIL_LINE_BYTES } from "./limits.ts";
 import type { LineFilter } from "./scan.ts";
 
@@ -52,7 +52,7 @@ async function* merge(sources: readonly LogSource[], filter: LineFilter) {
         const count = later < 0 ? first.lines.length : later;
         yield { origin: first.origin, lines: first.lines.slice(0, count) };
         first.lines = first.lines.slice(count);
-        await logTurns.pause();
+        await logSlicer.pause();
         await fill(first);
       } else if (waiting.length > 0) {
         const due = waiting.splice(waiting.findLastIndex(({ fromMs }) => fromMs > nextMs) + 1);
@@ -77,11 +77,11 @@ async function fill(cursor: Cursor): Promise<void> {
 
 /** Finds the time at which the last lines begin, their number, and the logs that may have some. */
 async function findTail(sources: readonly LogSource[], filter: LineFilter, tail: number) {
-  const last = new LastTimes(tail, filter.sinceMs);
+  const last = new TailCounter(tail, filter.sinceMs);
   const matching: LogSource[] = [];
   const count = async (source: LogSource): Promise<void> => {
     // The end of a long log often shows that most of it is too old.
-    const end = new LastTimes(tail, last.sinceMs);
+    const end = new TailCounter(tail, last.sinceMs);
     const start = (source.bytes ?? 0) - tail * SEARCH_TAIL_LINE_BYTES;
     if (start > 0) await end.add(source.read(filter, start));
     last.dropBefore(end.sinceMs);

@@ -5,11 +5,11 @@ import type { AgentClock } from "../clock.ts";
 import { ExecutorError, isExecutorError, textOf } from "../errors.ts";
 import type { Controller, LogLine } from "../executor.ts";
 import { type ReadableLog, WHOLE_LOG } from "./copy.ts";
-import type { KeptLog } from "./kept-log.ts";
+import type { RetainedLog } from "./retained-log.ts";
 import { SCAN_DECODED_BYTES, SEARCH_CLOCK_SKEW_MS, SEARCH_STEP_MS_MAX } from "./limits.ts";
 import { createMatcher, type LineFilter, scanFiles } from "./scan.ts";
 import type { LogSource } from "./search.ts";
-import type { KeptLogStore } from "./store.ts";
+import type { RetainedLogStore } from "./store.ts";
 
 /** A task that the node still has. */
 export interface HeldTask {
@@ -23,7 +23,7 @@ export function meansNoLog(error: unknown): boolean {
   return isExecutorError(error) && error.code === "spec-unsupported";
 }
 
-export function keptSource(store: KeptLogStore, log: KeptLog): LogSource {
+export function keptSource(store: RetainedLogStore, log: RetainedLog): LogSource {
   return {
     origin: log.origin,
     fromMs: log.createdAtMs - SEARCH_CLOCK_SKEW_MS,
@@ -37,7 +37,7 @@ export function keptSource(store: KeptLogStore, log: KeptLog): LogSource {
 }
 
 export async function findKeptSource(
-  store: KeptLogStore | undefined,
+  store: RetainedLogStore | undefined,
   taskId: string,
 ): Promise<LogSource | undefined> {
   const log = (await store?.list())?.find(({ name }) => name === taskId);
@@ -46,7 +46,7 @@ export async function findKeptSource(
 
 export function heldSource(
   held: HeldTask,
-  store: KeptLogStore | undefined,
+  store: RetainedLogStore | undefined,
   signal: AbortSignal,
 ): LogSource {
   return {
@@ -54,14 +54,14 @@ export function heldSource(
     fromMs: 0,
     toMs: Infinity,
     read: (filter) =>
-      orKept(readHeld(held, filter, signal), async () =>
+      withRetainedFallback(readHeld(held, filter, signal), async () =>
         (await findKeptSource(store, held.task().id))?.read(filter),
       ),
   };
 }
 
 /** Reads a task's log, and falls back to the retained log if the task was removed just before, which makes the read empty or fail. */
-export async function* orKept<T>(
+export async function* withRetainedFallback<T>(
   held: AsyncIterable<T>,
   findKept: () => Promise<AsyncIterable<T> | undefined>,
 ): AsyncGenerator<T> {
@@ -128,9 +128,9 @@ export function guarded(source: LogSource, { clock, signal, problems }: Guard): 
 
 /** Applies a user's log permissions. Reusing the name of a removed stack gives no access to its logs. */
 export function permitted(
-  logs: readonly KeptLog[],
+  logs: readonly RetainedLog[],
   rights: LogRights | undefined,
-): readonly KeptLog[] {
+): readonly RetainedLog[] {
   if (rights === undefined) return logs;
   const since = new Map<unknown, number>(rights.stacks.map(({ name, sinceMs }) => [name, sinceMs]));
   const services = new Set(rights.serviceIds);

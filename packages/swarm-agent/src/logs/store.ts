@@ -11,11 +11,11 @@ import {
   budgetOf,
   bytesOf,
   continuesLoop,
-  type DiskSpace,
-  roomForOne,
-  surplusOf,
+  type DiskBytes,
+  newLogBytesMax,
+  logsToEvict,
 } from "./budget.ts";
-import { type KeptHeader, type KeptLog, readKeptLog } from "./kept-log.ts";
+import { type RetainedLogHeader, type RetainedLog, readRetainedLog } from "./retained-log.ts";
 import { KEPT_COPIES_MAX, SEARCH_STEP_MS_MAX } from "./limits.ts";
 
 const UNFINISHED = ".new";
@@ -26,11 +26,11 @@ const OWN_FILE = /^[\da-z]{25}(?:\.\d+)?(?:\.new)?$/;
 type Content = (bytesMax: number) => AsyncIterable<Uint8Array | string>;
 
 /** The folder with the retained logs of a node. The files are its only state, so a user may delete them. */
-export class KeptLogStore {
+export class RetainedLogStore {
   readonly #folder: string;
   readonly #clock: AgentClock;
   readonly #spaceOf: typeof diskSpaceOf;
-  readonly #logs = new Map<string, KeptLog>();
+  readonly #logs = new Map<string, RetainedLog>();
   /** By the name of the unfinished file. */
   readonly #writing = new Map<string, Promise<void>>();
   readonly #inTurn = atMost(KEPT_COPIES_MAX);
@@ -43,7 +43,7 @@ export class KeptLogStore {
     this.#spaceOf = spaceOf;
   }
 
-  async list(): Promise<KeptLog[]> {
+  async list(): Promise<RetainedLog[]> {
     if (!this.#isLoaded) {
       const loaded = this.#exclusively(async () => this.#isLoaded || this.#load());
       if ((await orTimeout(this.#clock, SEARCH_STEP_MS_MAX, loaded)) === "timeout")
@@ -53,7 +53,7 @@ export class KeptLogStore {
   }
 
   /** `undefined` if the log was deleted meanwhile. */
-  open({ name }: KeptLog): Promise<FileHandle | undefined> {
+  open({ name }: RetainedLog): Promise<FileHandle | undefined> {
     return open(join(this.#folder, name)).catch(ignoreMissing);
   }
 
@@ -88,11 +88,11 @@ export class KeptLogStore {
     if (this.#logs.has(name)) return;
     const path = join(this.#folder, name);
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    const room = roomForOne(await this.#spaceOf(this.#folder), logs);
-    if (room === 0) throw new AgentError("directory-unusable", "the disk is full");
+    const allowedBytes = newLogBytesMax(await this.#spaceOf(this.#folder), logs);
+    if (allowedBytes === 0) throw new AgentError("directory-unusable", "the disk is full");
     try {
       const header = headerOf(task, logs, this.#clock.now());
-      if (!(await writeLog(path + UNFINISHED, header, content(room)))) return;
+      if (!(await writeLog(path + UNFINISHED, header, content(allowedBytes)))) return;
       await rename(path + UNFINISHED, path);
     } finally {
       await rm(path + UNFINISHED, { force: true });
@@ -113,7 +113,7 @@ export class KeptLogStore {
   }
 
   async #index(name: string): Promise<void> {
-    const log = name.endsWith(UNFINISHED) ? undefined : await readKeptLog(this.#folder, name);
+    const log = name.endsWith(UNFINISHED) ? undefined : await readRetainedLog(this.#folder, name);
     if (log === undefined) await this.#delete(name);
     else this.#logs.set(name, log);
   }
@@ -122,7 +122,7 @@ export class KeptLogStore {
     const logs = [...this.#logs.values()];
     if (logs.length === 0) return;
     const budget = budgetOf(await this.#spaceOf(this.#folder), logs);
-    for (const { name } of surplusOf(logs, budget, this.#clock.now())) await this.#delete(name);
+    for (const { name } of logsToEvict(logs, budget, this.#clock.now())) await this.#delete(name);
   }
 
   async #delete(name: string): Promise<void> {
@@ -131,7 +131,7 @@ export class KeptLogStore {
   }
 }
 
-function headerOf(task: Task, logs: readonly KeptLog[], keptAtMs: number): KeptHeader {
+function headerOf(task: Task, logs: readonly RetainedLog[], keptAtMs: number): RetainedLogHeader {
   const origin = logOriginOf(task);
   const failedAtMs = task.status.state === "failed" ? task.status.timestampMs : undefined;
   const isFirstFailure = failedAtMs !== undefined && !continuesLoop(logs, origin, failedAtMs);
@@ -139,7 +139,7 @@ function headerOf(task: Task, logs: readonly KeptLog[], keptAtMs: number): KeptH
 }
 
 /** Resolves to whether there were records. */
-async function writeLog(path: string, header: KeptHeader, records: ReturnType<Content>) {
+async function writeLog(path: string, header: RetainedLogHeader, records: ReturnType<Content>) {
   let file: FileHandle | undefined;
   try {
     for await (const data of records) {
@@ -156,7 +156,7 @@ async function writeLog(path: string, header: KeptHeader, records: ReturnType<Co
   }
 }
 
-async function diskSpaceOf(folder: string): Promise<DiskSpace> {
+async function diskSpaceOf(folder: string): Promise<DiskBytes> {
   const { totalBytes, freeBytes } = await readDiskSpace(folder);
   return { totalBytes: totalBytes === 0 ? Infinity : totalBytes, freeBytes };
 }

@@ -104,12 +104,14 @@ async function* markedProcesses(): AsyncGenerator<MarkedProcess> {
   const names = await readdir("/proc").catch(() => []);
   const pids = names.map(Number).filter((pid) => pid > 1 && pid !== process.pid);
   for (let at = 0; at < pids.length; at += ENVIRONMENTS_AT_ONCE_MAX) {
-    const found = await Promise.all(pids.slice(at, at + ENVIRONMENTS_AT_ONCE_MAX).map(marksOf));
+    const found = await Promise.all(
+      pids.slice(at, at + ENVIRONMENTS_AT_ONCE_MAX).map(readTaskMarkers),
+    );
     yield* found.filter((each) => each !== undefined);
   }
 }
 
-async function marksOf(pid: number): Promise<MarkedProcess | undefined> {
+async function readTaskMarkers(pid: number): Promise<MarkedProcess | undefined> {
   // Empty for a zombie. Unreadable for a process of another user, unless this one is root.
   const environment = await readFile(`/proc/${pid}/environ`, "latin1").catch(() => "");
   const entries = environment.split("\0");

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Mount, Task } from "@waggle/swarm-state";
 import type { BundleStore } from "../bundles/bundle-store.ts";
-import { Tree } from "../bundles/tree.ts";
+import { SafeTreeWriter } from "../bundles/tree.ts";
 import { failAs } from "../errors.ts";
 import type { StepOptions } from "../executor.ts";
 import { isOwnFolder } from "../files/memory-folder.ts";
@@ -73,8 +73,8 @@ async function copy(stored: string, files: TaskFiles): Promise<void> {
   if ((await isOwnFolder(folder)) && (await isAccessible(join(folder, "complete")))) return;
   await removeBundleCopy(files);
   // Fails if another user has taken the name.
-  const parent = await Tree.create(folder);
-  await (await Tree.create(join(folder, "files"))).addTree(stored);
+  const parent = await SafeTreeWriter.create(folder);
+  await (await SafeTreeWriter.create(join(folder, "files"))).addTree(stored);
   await parent.addFolder("complete");
 }
 

@@ -15,13 +15,13 @@ export async function resolveCommand(command: string, cwd: string, path: string)
   }
   if (command.includes("/")) {
     const file = resolve(cwd, command);
-    const problem = await problemOf(file);
+    const problem = await checkExecutable(file);
     if (problem !== undefined) throw startFailed(`exec: "${command}": ${problem}`);
     return file;
   }
   for (const entry of path.split(":")) {
     const file = join(isAbsolute(entry) ? entry : resolve(cwd, entry), command);
-    if (command !== "" && (await problemOf(file)) === undefined) return file;
+    if (command !== "" && (await checkExecutable(file)) === undefined) return file;
   }
   throw startFailed(`exec: "${command}": executable file not found in $PATH`);
 }
@@ -44,7 +44,7 @@ export async function resolveTaskCommand(
   return resolveCommand(command.includes("/") ? resolve(cwd, command) : command, "/", path);
 }
 
-async function problemOf(file: string): Promise<string | undefined> {
+async function checkExecutable(file: string): Promise<string | undefined> {
   try {
     if ((await stat(file)).isDirectory()) return "is a directory";
     await access(file, constants.X_OK);

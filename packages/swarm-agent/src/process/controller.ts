@@ -12,7 +12,7 @@ import {
   unhealthy,
   unsupported,
 } from "../errors.ts";
-import { checkOf, outlastUnhealthyStart } from "../execution/health-rules.ts";
+import { checkOf, tolerateUnhealthyStart } from "../execution/health-rules.ts";
 import type {
   Controller,
   LogLine,
@@ -24,24 +24,24 @@ import type {
 import { GRACE_PERIOD_MS_MAX, KILL_TIMEOUT_MS } from "../limits.ts";
 import { killExecs } from "./access/exec-records.ts";
 import type { ProcessBundles } from "./bundle.ts";
-import { exitOf, requireSameBoot } from "./exit.ts";
+import { readExit, requireSameBoot } from "./exit.ts";
 import { type FolderWatch, watchFolder } from "./folder-watch.ts";
 import type { ProcessLimits } from "./groups/process-limits.ts";
 import { hasHealthCheck, HealthMonitor } from "./health/health-monitor.ts";
 import { probeOf } from "./health/run-probe.ts";
-import { launch, type Launch } from "./launch.ts";
+import { launch, type LaunchSpec } from "./launch.ts";
 import { KILLED_POLL_MS, LAUNCH_TIMEOUT_MS } from "./limits.ts";
 import { LogCollector } from "./logs/collector.ts";
 import { logSettings } from "./logs/log-options.ts";
 import { readLog } from "./logs/read-log.ts";
-import { keepNameFiles } from "./mounts/keep-name-files.ts";
+import { keepResolverFilesMounted } from "./mounts/remount-resolver-files.ts";
 import type { ProcessMounts } from "./mounts/process-mounts.ts";
 import type { ProcessNetwork } from "./network/process-network.ts";
 import { OutputWatch } from "./output-watch.ts";
 import { isLaunched, isOver, observeProcess, signalGroup, signalMain } from "./process-state.ts";
 import type { ProcessState } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
-import { usageOfSession } from "./usage.ts";
+import { readSessionUsage } from "./usage.ts";
 
 export interface ProcessControllerOptions {
   readonly task: Task;
@@ -52,7 +52,7 @@ export interface ProcessControllerOptions {
   readonly mounts: ProcessMounts;
   readonly bundles?: ProcessBundles | undefined;
   /** Resolves the command, its environment and its working directory. Rejects if that is not possible. */
-  readonly plan: (task: Task) => Promise<Launch>;
+  readonly plan: (task: Task) => Promise<LaunchSpec>;
   readonly onHeld?: (() => Promise<void>) | undefined;
   /** Checks the task before anything is created. @throws ExecutorError `spec-unsupported`. */
   readonly check: (task: Task) => Promise<void>;
@@ -142,11 +142,11 @@ class ProcessController implements Controller {
     const state = await this.#untilState(
       (current) => isOver(current) || health?.status === "unhealthy",
       { signal },
-    ).finally(keepNameFiles(this.#files));
+    ).finally(keepResolverFilesMounted(this.#files));
     onServing?.(false);
     if (!isOver(state)) throw await this.#stopUnhealthy({ signal });
     await this.#cleanUp();
-    if (state.kind === "ended") return exitOf(this.#options, state.exitCode);
+    if (state.kind === "ended") return readExit(this.#options, state.exitCode);
     if (state.kind === "lost") await requireSameBoot(this.#files);
     throw new ExecutorError(
       "exit-unknown",
@@ -234,11 +234,11 @@ class ProcessController implements Controller {
   /** Measures the processes in the session that the task's shell leads. */
   async usage(): Promise<UsageReading | undefined> {
     const shell = await this.#files.shim();
-    return shell && usageOfSession(shell.pid);
+    return shell && readSessionUsage(shell.pid);
   }
 
   /** Plans a further command in the running task. */
-  async #planInside(task: Task): Promise<Launch> {
+  async #planInside(task: Task): Promise<LaunchSpec> {
     const { plan, limits, network } = this.#options;
     const { enter, ...planned } = await plan(task);
     return { ...planned, enter: [...(await limits.enter()), ...(await network.enter()), ...enter] };
@@ -267,7 +267,7 @@ class ProcessController implements Controller {
       const untilChanged = (signal: AbortSignal): Promise<ProcessState> =>
         leaves("unhealthy", signal);
       const start = { ...this.#options, output: health.output, untilChanged };
-      state = (await outlastUnhealthyStart(start, options)) ?? state;
+      state = (await tolerateUnhealthyStart(start, options)) ?? state;
     }
     if (!isOver(state)) {
       if (health.status === "unhealthy") throw await this.#stopUnhealthy(options);
@@ -275,7 +275,7 @@ class ProcessController implements Controller {
     }
     await this.#cleanUp();
     if (state.kind !== "ended" || state.exitCode === 0) return;
-    throw exitedInStart(await exitOf(this.#options, state.exitCode));
+    throw exitedInStart(await readExit(this.#options, state.exitCode));
   }
 
   async #stopUnhealthy(options: StepOptions): Promise<ExecutorError> {

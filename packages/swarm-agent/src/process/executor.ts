@@ -14,7 +14,7 @@ import type { TemplateNode } from "../base/templates.ts";
 import { BundleStore } from "../bundles/bundle-store.ts";
 import { type AgentClock, createSystemClock } from "../clock.ts";
 import { KnownDisks } from "../disks/known-disks.ts";
-import { hostPlacesOf } from "../disks/task-places.ts";
+import { hostLocationsOf } from "../disks/data-locations.ts";
 import { ExecutorError, unsupported } from "../errors.ts";
 import { signalNumber } from "../execution/signals.ts";
 import type { Controller, Executor, TaskContext } from "../executor.ts";
@@ -30,7 +30,7 @@ import type { LimitedResource } from "./groups/hierarchies.ts";
 import { createProcessLimits } from "./groups/process-limits.ts";
 import { createProcessTable } from "./identity.ts";
 import { applyHostname, applyOomScore, applyUlimits, HOSTNAME_FILE } from "./kernel-settings.ts";
-import type { Launch } from "./launch.ts";
+import type { LaunchSpec } from "./launch.ts";
 import { logSettings } from "./logs/log-options.ts";
 import type { ProcessMountsOptions } from "./mounts/options.ts";
 import { createProcessMounts, type ProcessMounts } from "./mounts/process-mounts.ts";
@@ -125,7 +125,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   // No task id has a dot.
   const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
   const disks = new KnownDisks({ directory, clock });
-  const attached = new Map<string, Pick<Launch, "startAttached">>();
+  const attached = new Map<string, Pick<LaunchSpec, "startAttached">>();
   return {
     name: "process",
     supports: (task) => executorFor(task.spec.container.image) === "process",
@@ -152,7 +152,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       return streams;
     },
     reset: ({ id }) => files(id).reset(),
-    missingDiskOf: async (task) => disks.findMissing(hostPlacesOf(task, nodeOf(options))),
+    missingDiskOf: async (task) => disks.findMissing(hostLocationsOf(task, nodeOf(options))),
     open: async () => {
       disks.open();
       store.open();
@@ -186,7 +186,7 @@ interface ControllerParts {
   /** Where to find programs, in the format of `PATH`. */
   readonly path: string;
   /** The one-off commands that have a client, by the id of the task. */
-  readonly attached: ReadonlyMap<string, Pick<Launch, "startAttached">>;
+  readonly attached: ReadonlyMap<string, Pick<LaunchSpec, "startAttached">>;
 }
 
 function openController(
@@ -254,7 +254,7 @@ async function planLaunch(
   planned: Task,
   { taskFiles, mounts, ownName, folder }: LaunchParts,
   options: ProcessExecutorOptions,
-): Promise<Launch> {
+): Promise<LaunchSpec> {
   const task = await withStoredVariables(taskFiles.variables, planned);
   const node = nodeOf(options);
   const { command, args, dir } = task.spec.container;

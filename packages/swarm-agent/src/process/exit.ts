@@ -11,7 +11,7 @@ const OWN_EXIT_CODE_MAX = 128;
  * Exit code and reason of a process that has ended.
  * @throws ExecutorError `interrupted` if the machine's shutdown may have ended it, by a signal or as if it had completed.
  */
-export async function exitOf(
+export async function readExit(
   { task, files }: { readonly task: Task; readonly files: TaskFiles },
   exitCode: number,
 ): Promise<TaskExit> {

@@ -1,7 +1,7 @@
 import { type FSWatcher, watch } from "node:fs";
 import type { AgentClock, AgentTimer } from "../clock.ts";
 import { LIVENESS_POLL_MS } from "./limits.ts";
-import { livingMain } from "./process-state.ts";
+import { findMainPid } from "./process-state.ts";
 import type { TaskFiles } from "./task-files.ts";
 
 /** Reports possible changes in a task's folder, from file system events and from a slow poll. */
@@ -26,7 +26,7 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   const schedule = (): void => {
     timer = clock.setTimer(LIVENESS_POLL_MS, () => {
       // The listeners read much more, and would find nothing new while the command runs.
-      livingMain(files).then((pid) => pid ?? poke(), poke);
+      findMainPid(files).then((pid) => pid ?? poke(), poke);
       schedule();
     });
   };

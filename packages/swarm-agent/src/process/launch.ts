@@ -3,14 +3,14 @@ import { once } from "node:events";
 import { open } from "node:fs/promises";
 import { devNull } from "node:os";
 import { startFailed, textOf } from "../errors.ts";
-import { launchTurns } from "../execution/turns.ts";
+import { launchSlicer } from "../execution/time-slicers.ts";
 import { splitForShell } from "./environment.ts";
 import { READ_START_TIME } from "./identity.ts";
 import type { Invocation } from "./invocation.ts";
 import type { TaskFiles } from "./task-files.ts";
 
 /** A command that is ready to run. */
-export interface Launch {
+export interface LaunchSpec {
   /** Path of the program, and its arguments. */
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -32,7 +32,11 @@ export interface Launch {
  * exists. `onExit` is called when it ends while this agent runs.
  * @throws ExecutorError `start-failed`.
  */
-export async function launch(files: TaskFiles, what: Launch, onExit: () => void): Promise<void> {
+export async function launch(
+  files: TaskFiles,
+  what: LaunchSpec,
+  onExit: () => void,
+): Promise<void> {
   const { shell, prefix } = splitForShell(what.environment);
   const args = [
     "-c",
@@ -53,7 +57,7 @@ export async function launch(files: TaskFiles, what: Launch, onExit: () => void)
   const stdout = await open(what.keepsOutput ? files.stdout : devNull, "a");
   const stderr = await open(what.keepsOutput ? files.stderr : devNull, "a");
   try {
-    await launchTurns.pause();
+    await launchSlicer.pause();
     const child = spawn("/bin/sh", args, {
       cwd,
       env: shell,

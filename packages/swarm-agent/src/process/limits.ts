@@ -28,7 +28,7 @@ export const RAW_BYTES_MAX: number = 64 * 1024 * 1024;
  * Lines copied at a time. This limits the log of one task to about 200 000 lines per second. More output waits, and is
  * dropped at `RAW_BYTES_MAX`.
  */
-export const LOG_LINES_PER_LOOK_MAX = 10_000;
+export const LOG_LINES_PER_POLL_MAX = 10_000;
 
 /** Lines of one read, since very short lines take much longer than their bytes suggest. */
 export const LOG_LINES_PER_READ_MAX = 4_000;

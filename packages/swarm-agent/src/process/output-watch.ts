@@ -21,11 +21,11 @@ export class OutputWatch {
 
   constructor(options: OutputWatchOptions) {
     this.#options = options;
-    this.#look();
+    this.#scheduleCollect();
   }
 
   /** Copies the output after a short delay, so that several writes are handled together. */
-  #look(): void {
+  #scheduleCollect(): void {
     if (this.#closed) return;
     this.#stopListening();
     this.#timer?.cancel();
@@ -42,14 +42,14 @@ export class OutputWatch {
     const more = await this.#attempt();
     if (this.#closed) return;
     if (more) {
-      this.#look();
+      this.#scheduleCollect();
       return;
     }
     this.#listen();
     const pollMs = this.#listening() ? OUTPUT_POLL_MS : LIVENESS_POLL_MS;
-    this.#timer = this.#options.clock.setTimer(pollMs, () => this.#look());
+    this.#timer = this.#options.clock.setTimer(pollMs, () => this.#scheduleCollect());
     // Check once more for output that was written before events were enabled again.
-    if ((await this.#attempt()) && this.#listening()) this.#look();
+    if ((await this.#attempt()) && this.#listening()) this.#scheduleCollect();
   }
 
   // Tries to copy the output. A full disk must not fail the task: the output stays in its file until space is available.
@@ -59,7 +59,9 @@ export class OutputWatch {
 
   #listen(): void {
     try {
-      this.#notices = watch(this.#options.directory, { persistent: false }, () => this.#look());
+      this.#notices = watch(this.#options.directory, { persistent: false }, () =>
+        this.#scheduleCollect(),
+      );
       this.#notices.on("error", () => this.#stopListening());
     } catch {
       // No file watcher is available; the slow poll is enough.

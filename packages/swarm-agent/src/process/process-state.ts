@@ -16,7 +16,7 @@ const KILLED_EXIT_CODE = 137;
 /** Determines the state from the task's files and the process table. Changes nothing. */
 export async function observeProcess(files: TaskFiles): Promise<ProcessState> {
   const { table } = files;
-  const ended = await endOf(files);
+  const ended = await readEndState(files);
   if (ended !== undefined) return ended;
   const bootId = await files.launchedInBoot();
   if (bootId === undefined) return { kind: "never-started" };
@@ -31,26 +31,26 @@ export async function observeProcess(files: TaskFiles): Promise<ProcessState> {
     if (alive) return { kind: "running", pid: main?.pid };
   }
   // The process may have ended since the first check.
-  const endedMeanwhile = await endOf(files);
+  const endedMeanwhile = await readEndState(files);
   if (endedMeanwhile !== undefined) return endedMeanwhile;
   if (await files.wasKilled()) return { kind: "ended", exitCode: KILLED_EXIT_CODE };
   return { kind: "lost" };
 }
 
-async function endOf(files: TaskFiles): Promise<ProcessState | undefined> {
+async function readEndState(files: TaskFiles): Promise<ProcessState | undefined> {
   const exitCode = await files.exitCode();
   return exitCode === undefined ? undefined : { kind: "ended", exitCode };
 }
 
 /** The pid of the task's command, while that runs. */
-export async function livingMain(files: TaskFiles): Promise<number | undefined> {
+export async function findMainPid(files: TaskFiles): Promise<number | undefined> {
   const main = await files.main();
   return main !== undefined && (await files.table.isAlive(main)) ? main.pid : undefined;
 }
 
 /** Sends a signal to the command of a running task, but not to the processes that it started. */
 export async function signalMain(files: TaskFiles, signal: number): Promise<void> {
-  const pid = await livingMain(files);
+  const pid = await findMainPid(files);
   if (pid !== undefined) kill(pid, signal);
 }
 

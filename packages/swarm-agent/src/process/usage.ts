@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { logTurns } from "../execution/turns.ts";
+import { logSlicer } from "../execution/time-slicers.ts";
 import type { UsageReading } from "../executor.ts";
 import { readProcNow } from "../system/processes.ts";
 import { statFields } from "./identity.ts";
@@ -92,7 +92,7 @@ const membersOf = createSessionIndex({
  * Adds up the processes of a session, as each task has one. Pages that they share count for each of them. Rejects on a
  * system without `/proc`.
  */
-export async function usageOfSession(sessionId: number): Promise<UsageReading | undefined> {
+export async function readSessionUsage(sessionId: number): Promise<UsageReading | undefined> {
   let total: UsageReading | undefined;
   for (const pid of await membersOf(sessionId)) {
     const fields = statFields(await read(pid, "stat")).map(Number);
@@ -110,7 +110,7 @@ export async function usageOfSession(sessionId: number): Promise<UsageReading | 
 
 /** Reads a process's file in `/proc`. Processes of other users may be hidden. */
 async function read(pid: number, name: "stat" | "status"): Promise<string> {
-  await logTurns.pause();
+  await logSlicer.pause();
   try {
     return readProcNow(pid, name);
   } catch {

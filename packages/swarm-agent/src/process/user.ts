@@ -15,7 +15,7 @@ export interface ProcessUser {
 }
 
 /** The fields of a spec that determine a task's user and privileges. */
-export type Rights = Pick<
+export type PrivilegeSpec = Pick<
   ContainerSpec,
   "user" | "groups" | "capabilityAdd" | "capabilityDrop" | "privileges"
 >;
@@ -25,7 +25,7 @@ export type Rights = Pick<
  * can use other users than its own, add groups, or drop capabilities.
  * @throws ExecutorError `spec-unsupported`, `temporary`.
  */
-export async function resolveUser(rights: Rights, path: string): Promise<ProcessUser> {
+export async function resolveUser(rights: PrivilegeSpec, path: string): Promise<ProcessUser> {
   const other = await findOtherUser(rights.user);
   const options = [
     ...(other === undefined ? [] : [`--reuid=${other.uid}`, `--regid=${other.gid}`]),
@@ -97,7 +97,10 @@ async function usualGroups(other: OtherUser | undefined): Promise<readonly strin
 }
 
 /** The options that drop capabilities. A process inherits the node's, so adding one only exempts it from being dropped. */
-function capabilityOptions({ capabilityAdd = [], capabilityDrop = [] }: Rights): readonly string[] {
+function capabilityOptions({
+  capabilityAdd = [],
+  capabilityDrop = [],
+}: PrivilegeSpec): readonly string[] {
   const nameOf = (capability: string): string => {
     if (!/^\w+$/.test(capability)) throw unsupported(`invalid capability: "${capability}"`);
     return capability.toLowerCase().replace(/^cap_/, "");

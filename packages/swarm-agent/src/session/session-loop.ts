@@ -29,7 +29,7 @@ import { outageDelayMs, reconnectDelayMs, reconnectSpreadMs } from "./backoff.ts
 import type { ManagerList } from "./manager-list.ts";
 import { runSession, type Session, type SessionMessage, type SessionOutcome } from "./session.ts";
 import type { DialManager } from "./session.ts";
-import { SilenceWatch } from "./silence-watch.ts";
+import { HeartbeatMonitor } from "./heartbeat-monitor.ts";
 import type { StatusReporter } from "./status-reporter.ts";
 
 export interface SessionLoopOptions {
@@ -74,11 +74,11 @@ export class SessionLoop {
   #current: Attempt | undefined;
   /** An attempt with another manager while the current one is silent. It replaces the current one if it is accepted. */
   #alternative: Attempt | undefined;
-  readonly #silence: SilenceWatch;
+  readonly #silence: HeartbeatMonitor;
   readonly #applied = new AppliedIndex();
   /** Ends the current pause between two attempts. */
   #pause = new AbortController();
-  #complete = false;
+  #hasFullAssignments = false;
   #hasTrust = false;
   #hasHeartbeats = false;
   /** The received part of a complete set, while more messages follow. */
@@ -89,7 +89,7 @@ export class SessionLoop {
 
   constructor(options: SessionLoopOptions) {
     this.#options = options;
-    this.#silence = new SilenceWatch({
+    this.#silence = new HeartbeatMonitor({
       ...options,
       swarmSize: () => this.#swarmSize(),
       tryOther: (manager) => void this.#tryAlternative(manager),
@@ -119,7 +119,9 @@ export class SessionLoop {
 
   /** Whether silence from the manager is currently normal. Managers of earlier releases send no heartbeats, and only acknowledge reports. */
   expectsNothing(): boolean {
-    return this.#complete && !this.#hasHeartbeats && this.#options.reporter.pending() === 0;
+    return (
+      this.#hasFullAssignments && !this.#hasHeartbeats && this.#options.reporter.pending() === 0
+    );
   }
 
   /** Ends the pause before the next attempt to connect, because a manager can be reached again. */
@@ -164,8 +166,8 @@ export class SessionLoop {
       if (stable) absentSinceMs = monotonicMs(clock);
       failures = stable ? 1 : failures + 1;
       fatal = outcome?.kind === "refused" && outcome.fatal;
-      const isRoundOpen = outcome !== undefined && !wasOpen && managers.hasUntried();
-      longestMs = isRoundOpen ? SESSION_NEXT_MANAGER_MS_MAX : SESSION_BACKOFF_MS_MAX;
+      const hasUntriedManagers = outcome !== undefined && !wasOpen && managers.hasUntried();
+      longestMs = hasUntriedManagers ? SESSION_NEXT_MANAGER_MS_MAX : SESSION_BACKOFF_MS_MAX;
       const spreadMs = wasOpen ? reconnectSpreadMs(this.#swarmSize(), random) : 0;
       if (spreadMs > 0) await this.#wait(spreadMs);
     }
@@ -307,7 +309,7 @@ export class SessionLoop {
   #assigned(session: Session, message: Assignments): void {
     if (message.mode === "incremental") {
       // Changes must come after a complete set, and not between its messages.
-      if (this.#complete && this.#partial === undefined) this.#apply(message);
+      if (this.#hasFullAssignments && this.#partial === undefined) this.#apply(message);
       else session.abandon("incremental assignments before the complete set");
       return;
     }
@@ -322,8 +324,8 @@ export class SessionLoop {
     this.#partial = message.more === true ? { tasks, dependencies } : undefined;
     if (message.more === true) return;
     this.#apply({ ...message, tasks, dependencies });
-    if (this.#complete) return;
-    this.#complete = true;
+    if (this.#hasFullAssignments) return;
+    this.#hasFullAssignments = true;
     this.#options.reporter.attach({
       send: (report) => session.send(report),
       stalled: () => session.abandon("status reports are not acknowledged"),
@@ -351,7 +353,7 @@ export class SessionLoop {
 
   #endSession(): void {
     this.#session = undefined;
-    this.#complete = false;
+    this.#hasFullAssignments = false;
     this.#hasTrust = false;
     this.#partial = undefined;
     this.#silence.stop();

@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import type { DiskReport, DiskRoom, NodeDisk, Task, TemplateNode } from "@waggle/swarm-state";
+import type { DiskReport, DiskSpace, NodeDisk, Task, TemplateNode } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import { type AgentClock, createSystemClock } from "../clock.ts";
 import { readRecords } from "../disks/disk-records.ts";
 import { RECORDS_FOLDER } from "../disks/known-disks.ts";
-import { type Machine, thisMachine } from "../disks/locate.ts";
+import { type DiskProbe, localDiskProbe } from "../disks/locate.ts";
 import { EngineClient } from "../docker/engine/client.ts";
 import { systemCodeOf } from "../errors.ts";
-import { ROOM_ANSWER_MS } from "../limits.ts";
-import { type DiskSpace, readDiskSpace } from "../system/disk-space.ts";
+import { DISK_SPACE_TIMEOUT_MS } from "../limits.ts";
+import { type FileSystemStats, readDiskSpace } from "../system/disk-space.ts";
 import { EngineFolders } from "./engine-folders.ts";
 import {
   findDisks,
@@ -18,8 +18,8 @@ import {
   writablePathsOf,
   writableVolumesOf,
 } from "./find-disks.ts";
-import { listEngineUses, listTaskUses, type UseToCount } from "./list-uses.ts";
-import { UseCounter } from "./use-counter.ts";
+import { listEngineUses, listTaskUses, type UsageItem } from "./usage-sources.ts";
+import { DiskUsageScanner } from "./usage-scanner.ts";
 
 /** Measures the disks of a node. Both calls have a timeout, in case a disk or the Docker Engine hangs. */
 export interface DiskMeter {
@@ -34,30 +34,30 @@ export interface DiskMeterOptions {
   /** The data directories of the two executors. */
   readonly directories: { readonly docker: string; readonly process: string };
   /** The further folders of the node. */
-  readonly ownUses: () => Promise<readonly UseToCount[]>;
+  readonly ownUses: () => Promise<readonly UsageItem[]>;
   readonly engineSocket: () => string | undefined;
   readonly tasks: () => readonly Task[];
   readonly node: TemplateNode;
   readonly clock?: AgentClock;
-  readonly machine?: Pick<Machine, "mounts"> & { readonly readDiskSpace: typeof readDiskSpace };
+  readonly machine?: Pick<DiskProbe, "mounts"> & { readonly readDiskSpace: typeof readDiskSpace };
 }
 
 /** Creates a meter for this machine. It does nothing between calls. */
 export function createDiskMeter(options: DiskMeterOptions): DiskMeter {
   return new Meter({
     clock: createSystemClock(),
-    machine: { ...thisMachine, readDiskSpace },
+    machine: { ...localDiskProbe, readDiskSpace },
     ...options,
   });
 }
 
 /** `undefined` if this process cannot see the disk. */
-type Reading = DiskRoom | "failed" | undefined;
+type Reading = DiskSpace | "failed" | undefined;
 
 class Meter implements DiskMeter {
   readonly #options: Required<DiskMeterOptions>;
   readonly #engineFolders: EngineFolders;
-  readonly #counter: UseCounter;
+  readonly #counter: DiskUsageScanner;
   /** Pending reads by mount point, so that a hung disk is not queried twice. */
   readonly #reading = new Map<string, Promise<Reading>>();
   #engine: EngineClient | undefined;
@@ -67,12 +67,12 @@ class Meter implements DiskMeter {
   constructor(options: Required<DiskMeterOptions>) {
     this.#options = options;
     this.#engineFolders = new EngineFolders(options.clock);
-    this.#counter = new UseCounter(options.clock, options.machine);
+    this.#counter = new DiskUsageScanner(options.clock, options.machine);
   }
 
   async disks(): Promise<readonly NodeDisk[]> {
     this.#searching ??= this.#search().finally(() => (this.#searching = undefined));
-    await orTimeout(this.#options.clock, ROOM_ANSWER_MS, this.#searching);
+    await orTimeout(this.#options.clock, DISK_SPACE_TIMEOUT_MS, this.#searching);
     return (await Promise.all(this.#found.map((disk) => this.#measure(disk)))).flat();
   }
 
@@ -116,10 +116,14 @@ class Meter implements DiskMeter {
       this.#reading.get(mountPoint) ??
       this.#read(disk).finally(() => this.#reading.delete(mountPoint));
     this.#reading.set(mountPoint, reading);
-    const room = await orTimeout(this.#options.clock, ROOM_ANSWER_MS, reading);
-    if (room === undefined) return [];
+    const diskSpace = await orTimeout(this.#options.clock, DISK_SPACE_TIMEOUT_MS, reading);
+    if (diskSpace === undefined) return [];
     return [
-      { mountPoint, ...(typeof room === "object" && { room }), ...(isReadOnly && { isReadOnly }) },
+      {
+        mountPoint,
+        ...(typeof diskSpace === "object" && { room: diskSpace }),
+        ...(isReadOnly && { isReadOnly }),
+      },
     ];
   }
 
@@ -138,7 +142,12 @@ class Meter implements DiskMeter {
 }
 
 /** Converts disk space to the reported form, since JSON cannot represent `Infinity`. */
-function toReported({ totalBytes, freeBytes, totalInodes, freeInodes }: DiskSpace): DiskRoom {
+function toReported({
+  totalBytes,
+  freeBytes,
+  totalInodes,
+  freeInodes,
+}: FileSystemStats): DiskSpace {
   return {
     totalBytes,
     freeBytes: Math.min(freeBytes, totalBytes),

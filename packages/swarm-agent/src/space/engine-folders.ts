@@ -3,7 +3,7 @@ import { dirname, join, relative } from "node:path";
 import { listAt, textAt } from "../base/json.ts";
 import { type AgentClock, monotonicMs } from "../clock.ts";
 import type { EngineClient } from "../docker/engine/client.ts";
-import { ENGINE_FOLDERS_AGE_MS, ROOM_ANSWER_MS } from "../limits.ts";
+import { ENGINE_FOLDERS_AGE_MS, DISK_SPACE_TIMEOUT_MS } from "../limits.ts";
 import { isWithin, type Mount } from "../system/mount-table.ts";
 import type { WatchedPath } from "./find-disks.ts";
 
@@ -54,7 +54,7 @@ export class EngineFolders {
 
   async #ask(engine: EngineClient): Promise<void> {
     const info = await engine
-      .call("GET", "/info", { timeoutMs: ROOM_ANSWER_MS / 2 })
+      .call("GET", "/info", { timeoutMs: DISK_SPACE_TIMEOUT_MS / 2 })
       .catch(() => undefined);
     const root = textAt(info, "DockerRootDir");
     if (!root.startsWith("/")) return;

@@ -1,7 +1,7 @@
 import type { Task, TemplateNode } from "@waggle/swarm-state";
 import { dataPathOf } from "@waggle/swarm-state/internal";
 import { followLinks } from "../disks/locate.ts";
-import { dataMountsOf } from "../disks/task-places.ts";
+import { dataMountsOf } from "../disks/data-locations.ts";
 import { isWithin, type Mount, mountAt, readOnlyCause } from "../system/mount-table.ts";
 
 /** File system types that are mounted inside data folders but store no data of their own. */

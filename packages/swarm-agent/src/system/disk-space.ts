@@ -5,25 +5,25 @@ import { text } from "node:stream/consumers";
 import { DISK_TIMEOUT_MS } from "../limits.ts";
 
 /** `statfs` does not block on these file systems. */
-const PROMPT_TYPE = /^(?:ext[234]|xfs|btrfs|tmpfs|overlay)$/;
+const NON_BLOCKING_TYPE = /^(?:ext[234]|xfs|btrfs|tmpfs|overlay)$/;
 
 /** Linux's numbers for types of file systems. virtiofs has that of FUSE. */
 const FUSE = 0x65735546;
 const BTRFS = 0x9123683e;
 
 /** Larger values are placeholders, such as the 16 EiB of s3fs, or negative numbers without their sign. */
-const FIGURE_MAX = 2 ** 62;
+const PLAUSIBLE_VALUE_MAX = 2 ** 62;
 
 /** What `stat` prints if the disk works, but this process cannot reach the path. */
 const UNREACHABLE = /No such file|Not a directory|Permission denied/;
 
 /** The result of `statfs`. Blocks have the size `frsize`, which only new releases of Node report. */
-export type DiskFigures = Readonly<
+export type StatfsResult = Readonly<
   Record<"type" | "bsize" | "blocks" | "bfree" | "bavail" | "files" | "ffree", number>
 > & { readonly frsize?: number };
 
 /** The space of a file system, without root's reserve. Without a limit, the total is 0 and the free amount is `Infinity`. */
-export interface DiskSpace {
+export interface FileSystemStats {
   readonly totalBytes: number;
   readonly freeBytes: number;
   readonly freeBytesForRoot: number;
@@ -32,16 +32,16 @@ export interface DiskSpace {
 }
 
 /** Pending calls by path. A hung disk gets no second call, because each blocks a thread that the Raft log needs. */
-const pending = new Map<string, Promise<DiskSpace>>();
+const pending = new Map<string, Promise<FileSystemStats>>();
 
 /**
  * Measures the disk of a path. Rejects if the path cannot be reached, and may never settle.
  * @param type The file system type from the mount table. Types that may hang are queried in a child process.
  */
-export function readDiskSpace(path: string, type?: string): Promise<DiskSpace> {
+export function readDiskSpace(path: string, type?: string): Promise<FileSystemStats> {
   const reading =
     pending.get(path) ??
-    readFigures(path, type)
+    readStatfs(path, type)
       .then(toDiskSpace)
       .finally(() => pending.delete(path));
   pending.set(path, reading);
@@ -49,19 +49,19 @@ export function readDiskSpace(path: string, type?: string): Promise<DiskSpace> {
 }
 
 /** Converts a `statfs` result, ignoring the placeholder limits that network file systems report. */
-export function toDiskSpace(figures: DiskFigures): DiskSpace {
-  const { type, bsize, frsize = bsize, files, ffree } = figures;
+export function toDiskSpace(stats: StatfsResult): FileSystemStats {
+  const { type, bsize, frsize = bsize, files, ffree } = stats;
   const toBytes = (blocks: number): number =>
-    blocks > 0 && blocks * frsize < FIGURE_MAX ? blocks * frsize : 0;
-  const size = toBytes(figures.blocks);
-  const available = Math.min(size, toBytes(figures.bavail));
-  const unused = Math.min(size, Math.max(available, toBytes(figures.bfree)));
+    blocks > 0 && blocks * frsize < PLAUSIBLE_VALUE_MAX ? blocks * frsize : 0;
+  const size = toBytes(stats.blocks);
+  const available = Math.min(size, toBytes(stats.bavail));
+  const unused = Math.min(size, Math.max(available, toBytes(stats.bfree)));
   const totalBytes = size - unused + available;
   // btrfs has no reserve for root. Its further unused blocks cannot take data.
   const forRoot = type === BTRFS ? available : unused;
   // Ceph reports the files that exist as the total. It has -1 free inodes, or 0 through FUSE.
   const limitsInodes =
-    files > 0 && files < FIGURE_MAX && ffree <= files && ffree >= (type === FUSE ? 1 : 0);
+    files > 0 && files < PLAUSIBLE_VALUE_MAX && ffree <= files && ffree >= (type === FUSE ? 1 : 0);
   return {
     totalBytes,
     freeBytes: totalBytes === 0 ? Infinity : available,
@@ -71,15 +71,16 @@ export function toDiskSpace(figures: DiskFigures): DiskSpace {
   };
 }
 
-async function readFigures(path: string, type: string | undefined): Promise<DiskFigures> {
-  if (type !== undefined && !PROMPT_TYPE.test(type)) return statfsInChild(path, { mayHang: true });
-  const figures: DiskFigures = await statfs(path);
+async function readStatfs(path: string, type: string | undefined): Promise<StatfsResult> {
+  if (type !== undefined && !NON_BLOCKING_TYPE.test(type))
+    return statfsInChild(path, { mayHang: true });
+  const stats: StatfsResult = await statfs(path);
   // The `bsize` of virtiofs can be 256 times the size of its blocks.
-  return figures.type === FUSE && figures.frsize === undefined ? statfsInChild(path) : figures;
+  return stats.type === FUSE && stats.frsize === undefined ? statfsInChild(path) : stats;
 }
 
 /** Runs `statfs` in a child process. Unlike `runProgram`, it keeps waiting for an unkillable child, so that the caller starts no second one. */
-async function statfsInChild(path: string, { mayHang = false } = {}): Promise<DiskFigures> {
+async function statfsInChild(path: string, { mayHang = false } = {}): Promise<StatfsResult> {
   const child = spawn("stat", ["-f", "-c", "0x%t %S %b %f %a %c %d", path], {
     env: { PATH: process.env["PATH"], LC_ALL: "C" },
     stdio: ["ignore", "pipe", "pipe"],

@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { AgentError } from "../errors.ts";
 import { TASK_RECORD_BYTES_MAX } from "../limits.ts";
-import { diskProblemOf } from "./disk-problem.ts";
+import { checkDisk } from "./check-disk.ts";
 import { syncEntries, writeFileAtomically } from "./files.ts";
 
 /** The file system for the agent's records of tasks. Paths are absolute. Errors have the `code` of the system. */
@@ -46,7 +46,7 @@ export const nodeRecordFiles: RecordFiles = {
   removeFolder: (path) => rm(path, { recursive: true, force: true }),
   sync: syncEntries,
   problemOf: (folder, hadProblem, isBrief = false) =>
-    diskProblemOf(
+    checkDisk(
       folder,
       () => (isBrief ? access(folder, constants.W_OK) : tryWrite(folder)),
       hadProblem,

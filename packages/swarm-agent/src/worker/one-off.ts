@@ -17,7 +17,7 @@ import {
 import type { AttachedClient } from "../agent-interface.ts";
 import { unsupported } from "../errors.ts";
 import type { Executor, StepOptions } from "../executor.ts";
-import { KeptOutput } from "./kept-output.ts";
+import { OutputReplayBuffer } from "./replay-buffer.ts";
 
 /**
  * The streams of a one-off command. Its task starts only after a client has attached, so no output is lost, and no stored
@@ -31,7 +31,7 @@ export class OneOffSession {
   readonly #streams = withResolvers<CommandStreams | undefined>();
   readonly #closed = new AbortController();
   readonly #input = new PassThrough().on("error", () => undefined);
-  readonly #output = new KeptOutput(this.#readOutput());
+  readonly #output = new OutputReplayBuffer(this.#readOutput());
   #inputBytes = 0;
   #isAbandoned = false;
   #size: TerminalSize | undefined;

@@ -1,22 +1,22 @@
 import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
-import type { Contact } from "../alone/contact.ts";
+import type { IsolationDetector } from "../alone/isolation-detector.ts";
 import { allowsRestart, type ResumeTasks, whyWaiting } from "../alone/restart-rules.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions } from "../executor.ts";
-import { referencedFiles, specOf } from "../files/referenced-files.ts";
+import { referencedFiles, fetchFileSpec } from "../files/referenced-files.ts";
 import { RESTART_DELAY_MS_MAX, RESTART_DELAY_MS_MIN, RESTART_RETRY_MS } from "../limits.ts";
-import type { LogKeeper } from "../logs/keeper.ts";
+import type { LogRetainer } from "../logs/log-retainer.ts";
 import type { TaskRunner } from "./task-runner.ts";
 
 export interface RestarterOptions {
-  readonly logKeeper?: LogKeeper | undefined;
+  readonly logKeeper?: LogRetainer | undefined;
   readonly executors: readonly Executor[];
   readonly files: FileContents;
   readonly resumeTasks: ResumeTasks;
-  readonly contact: Pick<Contact, "interruption">;
+  readonly contact: Pick<IsolationDetector, "interruption">;
   readonly isCutOff: () => boolean;
   /** Replaces the runner by one that begins with this status. */
   readonly runAgain: (runner: TaskRunner, status: TaskStatus) => void;
@@ -124,7 +124,8 @@ export class Restarter {
     const options: StepOptions = { signal, onProgress: (message) => runner.explain(message) };
     const missingDisk = await executor.missingDiskOf?.(task, options);
     if (missingDisk !== undefined) throw new ExecutorError("temporary", missingDisk);
-    for (const file of referencedFiles(task.spec.container)) await specOf(file, files, options);
+    for (const file of referencedFiles(task.spec.container))
+      await fetchFileSpec(file, files, options);
     await (await runner.controller()).terminate();
     await this.#options.logKeeper?.beforeReset(runner);
     signal.throwIfAborted();

@@ -91,7 +91,7 @@ export async function openTaskStore(
   const root = join(directory, "tasks");
   await files.makeFolder(root).catch(unusable("could not create the agent's directory"));
   const folder = (taskId: string): string => join(root, taskId);
-  const inTurn = createTurns();
+  const inTurn = createTaskQueues();
   return {
     load: () => loadAll(root, files),
     putTask: (task) =>
@@ -111,7 +111,7 @@ export async function openTaskStore(
  * Runs the operations of each task in order, and limits the number that run at the same time, since each keeps a file
  * open.
  */
-function createTurns(): (taskId: string, work: () => Promise<void>) => Promise<void> {
+function createTaskQueues(): (taskId: string, work: () => Promise<void>) => Promise<void> {
   const last = new Map<string, Promise<void>>();
   const limited = atMost(RECORDS_AT_ONCE_MAX);
   return (taskId, work) => {

@@ -8,7 +8,7 @@ import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import type { Executor, FileContents, StepOptions, UsageReading } from "../executor.ts";
 import { TASKS_MAX } from "../limits.ts";
-import type { LogKeeper } from "../logs/keeper.ts";
+import type { LogRetainer } from "../logs/log-retainer.ts";
 import type { HeldTask } from "../logs/sources.ts";
 import { controllerFor } from "./choose-executor.ts";
 import { untilEarlierWritersEnd } from "./earlier-writers.ts";
@@ -23,7 +23,7 @@ export interface WorkerOptions extends Pick<TaskRunnerOptions, "whyNotReady"> {
   /** The contents of secrets and configs. */
   readonly files: FileContents;
   readonly records: RecordWriter;
-  readonly logKeeper?: LogKeeper | undefined;
+  readonly logKeeper?: LogRetainer | undefined;
   /** The current conditions of the node. */
   readonly conditions: () => readonly NodeCondition[];
   /** For the templates in the mounts of tasks. */

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, utimes, writeFile, lutimes } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { lastChangeOf } from "../../src/docker/data/last-change.ts";
+import { findLastChange } from "../../src/docker/data/last-change.ts";
 
 test("the last change of a folder is that of its newest entry, without the targets of links", async () => {
   const folder = await mkdtemp(join(tmpdir(), "last-change-"));
@@ -17,7 +17,7 @@ test("the last change of a folder is that of its newest entry, without the targe
   await symlink(tmpdir(), link);
   for (const path of [folder, inner, link]) await lutimes(path, 100, 100);
   await utimes(rows, 200, 200);
-  expect(await lastChangeOf(folder, () => false)).toBe(200_000);
-  expect(await lastChangeOf(folder, () => true)).toBeUndefined();
-  expect(await lastChangeOf(join(folder, "none"), () => false)).toBeUndefined();
+  expect(await findLastChange(folder, () => false)).toBe(200_000);
+  expect(await findLastChange(folder, () => true)).toBeUndefined();
+  expect(await findLastChange(join(folder, "none"), () => false)).toBeUndefined();
 });

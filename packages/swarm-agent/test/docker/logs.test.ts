@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { LogDriver } from "@waggle/swarm-state";
-import { BACKLOG_BYTES_MAX, LOOK_AGAIN_MS, RESUMED_LINES_MAX } from "../../src/docker/limits.ts";
+import { BACKLOG_BYTES_MAX, INSPECT_RETRY_MS, RESUMED_LINES_MAX } from "../../src/docker/limits.ts";
 import type { LogLine, LogOptions } from "../../src/index.ts";
 import { LOG_LINE_BYTES_MAX } from "../../src/limits.ts";
 import { settle } from "../support/clock.ts";
@@ -141,7 +141,7 @@ test("a followed log resumes where its connection was cut", async () => {
   ]);
   const all = texts(lines({ follow: true, tail: 10 }));
   await expect
-    .poll(async () => (await clock.advance(LOOK_AGAIN_MS), calls.length), { interval: 1 })
+    .poll(async () => (await clock.advance(INSPECT_RETRY_MS), calls.length), { interval: 1 })
     .toBe(2);
   expect(await all).toEqual(["stdout line 0", "stdout line 1", "stdout line 2", "stdout half"]);
   expect(calls[1]!.query.get("since")).toBe(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import {
   LIST_INTERVAL_MS,
-  LOOK_AGAIN_MS,
+  INSPECT_RETRY_MS,
   ENGINE_SILENCE_MS,
   PING_INTERVAL_MS,
   RECONNECT_MS_MAX,
@@ -83,7 +83,7 @@ test("a failed inspection of a container is retried", async () => {
   const looks = (): number => engine.calls.filter(({ name }) => name === inspection).length;
   const before = looks();
   await expect
-    .poll(async () => (await clock.advance(LOOK_AGAIN_MS), looks()), { interval: 1 })
+    .poll(async () => (await clock.advance(INSPECT_RETRY_MS), looks()), { interval: 1 })
     .toBeGreaterThan(before + 1);
   expect(await waiting).toEqual({ exitCode: 5 });
 });

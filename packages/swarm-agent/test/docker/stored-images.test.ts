@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { IMAGE_MARKS } from "@waggle/swarm-state/internal";
+import { IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { expect, onTestFinished, test } from "vitest";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
 import { openLoopbackRegistry } from "../../src/docker/images/loopback-registry.ts";
@@ -57,7 +57,7 @@ test("a pulled image is removed only if a rollback can get it again, and no user
     RepoTags: [`${mark}:${digit.repeat(64)}`, ...tags],
     RepoDigests: [`a.test/${digit}@sha256:${digit.repeat(64)}`],
   });
-  const { pulled, copied } = IMAGE_MARKS;
+  const { pulled, copied } = IMAGE_MARKER_REPOSITORIES;
   const listed = [
     marked("1", pulled),
     marked("2", pulled),

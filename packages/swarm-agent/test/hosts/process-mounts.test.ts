@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
 import { createProcessTable } from "../../src/process/identity.ts";
-import { keepNameFiles } from "../../src/process/mounts/keep-name-files.ts";
+import { keepResolverFilesMounted } from "../../src/process/mounts/remount-resolver-files.ts";
 import { createTaskFiles } from "../../src/process/task-files.ts";
 import { AS_DOCKER_CP, archiveOf, contentsOfArchive, run } from "../support/access.ts";
 import { fileReference, withFiles } from "../support/files.ts";
@@ -182,7 +182,7 @@ describe("a process with a mount namespace", { tags: ["hosts", "mount"] }, () =>
     await writeFile(own.resolver, "of the task\n");
     await rename(next, target);
     await untilLine(controller, "of the node");
-    onTestFinished(keepNameFiles(own, etc));
+    onTestFinished(keepResolverFilesMounted(own, etc));
     await untilLine(controller, "of the task");
     expect(await readFile(target, "utf8")).toBe("of the node\n");
   });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
-import { stageName, storeVolumeName } from "@waggle/swarm-state/internal";
+import { stagingVolumeName, storeVolumeName } from "@waggle/swarm-state/internal";
 import { createHosts, type Host, type Hosts, loadTestImage } from "@waggle/test-hosts";
 import { type Header, pack } from "tar-stream";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -55,7 +55,15 @@ describe("the volumes of a real Engine", { tags: ["engines", "python3"] }, () =>
       for await (last of files.digests(volume));
       return last;
     };
-    return { executor, access, files, folder, options, digestOf, stage: stageName(id(name)) };
+    return {
+      executor,
+      access,
+      files,
+      folder,
+      options,
+      digestOf,
+      stage: stagingVolumeName(id(name)),
+    };
   }
 
   test("a copy keeps every kind of file, its attributes, and the labels", async () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createSystemClock } from "../../src/clock.ts";
 import { AgentLogs } from "../../src/logs/agent-logs.ts";
-import { KeptLogStore } from "../../src/logs/store.ts";
+import { RetainedLogStore } from "../../src/logs/store.ts";
 
 const TASK = "aon9t62a53s3d93h0kl4o3zhk";
 /** As a node wrote it. Later releases must read it, or they would delete it as damaged. */
@@ -17,7 +17,7 @@ test("a kept log of the first format is found", async ({ signal }) => {
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, TASK), FILE);
   const clock = createSystemClock();
-  const logs = new AgentLogs({ store: new KeptLogStore(folder, clock), clock, held: () => [] });
+  const logs = new AgentLogs({ store: new RetainedLogStore(folder, clock), clock, held: () => [] });
   const found = [];
   for await (const each of logs.search({ names: ["loop"], text: "start" }, signal))
     found.push(each);

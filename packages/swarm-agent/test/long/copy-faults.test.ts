@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
 import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
-import type { Change } from "../../src/docker/copies/records.ts";
-import { Store } from "../../src/docker/copies/store.ts";
+import type { CopyRecord } from "../../src/docker/copies/records.ts";
+import { CopyStore } from "../../src/docker/copies/copy-store.ts";
 import { type CopyOptions, openCopies } from "../support/copies.ts";
 import { failEachOperation, FaultyDisk } from "../support/disk-faults.ts";
 
@@ -39,8 +39,8 @@ async function setup() {
   };
   /** Makes a copy, and returns a function that lets the store receive it again, unless it has it. */
   async function record(text: string, options: CopyOptions) {
-    const changes: Change[] = [];
-    const onRecord = (change: Change) =>
+    const changes: CopyRecord[] = [];
+    const onRecord = (change: CopyRecord) =>
       changes.push(
         change.type === "blocks" ? { ...change, data: Buffer.from(change.data) } : change,
       );
@@ -48,7 +48,7 @@ async function setup() {
     const latestId = async () => (await copies.points()).at(-1)!.id;
     const id = await latestId();
     return async () => {
-      const opened = await Store.open(store, ignoreProgress);
+      const opened = await CopyStore.open(store, ignoreProgress);
       if ((await latestId()) === id) return;
       await opened.receive(Readable.from(changes), {
         ...options,
@@ -59,7 +59,7 @@ async function setup() {
   }
   /** The text of each point. Reading a point verifies its digests. */
   async function readPoints() {
-    await Store.open(store, ignoreProgress);
+    await CopyStore.open(store, ignoreProgress);
     const texts: string[] = [];
     for (const { id: pointId } of await copies.points())
       for await (const change of changesOfPoint(store, { pointId, name: "a" }, ignoreProgress))
@@ -110,7 +110,7 @@ test("a committed copy is applied whole after a crash, whatever fails", SLOW, as
   await failEachOperation({
     root,
     reset: save("store"),
-    work: () => Store.open(store, ignoreProgress),
+    work: () => CopyStore.open(store, ignoreProgress),
     rules: COPY_RULES.slice(2),
     afterSuccess: async () => expect(await readPoints()).toBe("one,two"),
   });

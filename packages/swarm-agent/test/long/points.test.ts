@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { Chain } from "../../src/docker/copies/points/chain.ts";
+import { DeltaChain } from "../../src/docker/copies/points/delta-chain.ts";
 import { openCopies } from "../support/copies.ts";
 import { ATTRIBUTES, FILL, run, SHOW } from "../support/file-kinds.ts";
 
@@ -88,7 +88,7 @@ test("a check finds a changed byte, and the next copy mends all points, although
 test("a check rests after its part, and finds a damaged point in the next", async () => {
   const { sh, store, check, points, instants, all } = await withPoints();
   await check();
-  const [, oldest] = await new Chain(store).links();
+  const [, oldest] = await new DeltaChain(store).links();
   sh(patch(oldest!.path, 3_000));
   await check();
   expect((await points()).map(({ damage }) => damage !== undefined)).toEqual([false, false, false]);
@@ -115,7 +115,7 @@ test(
       expect(kept.length).toBeGreaterThan(3);
       expect(kept.length).toBeLessThan(9);
       expect(await restored(kept[0]!.id)).toBe(instants.at(-kept.length));
-      expect((await new Chain(store).history())!.gaveUpAtMs).toBeDefined();
+      expect((await new DeltaChain(store).history())!.gaveUpAtMs).toBeDefined();
     } finally {
       run(root, "umount", store);
     }

@@ -1,9 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import {
-  addressCommands,
-  cableCommands,
-  resolverFile,
-} from "../../src/process/network/commands.ts";
+import { addressCommands, vethCommands, resolverFile } from "../../src/process/network/commands.ts";
 import { createProcessNetwork } from "../../src/process/network/process-network.ts";
 import { front, networksOf } from "../support/docker.ts";
 import { never, testExecutor } from "../support/processes.ts";
@@ -16,7 +12,7 @@ const withAddress = testTask(
 );
 
 test("each network has a veth pair, with the network's MTU at both ends", () => {
-  expect(cableCommands("0123456789abcdefghijklmno", "ns", [front, inner])).toBe(
+  expect(vethCommands("0123456789abcdefghijklmno", "ns", [front, inner])).toBe(
     `link add wpefghijklmno0 mtu 1450 master wgl-4097 type veth peer name eth0 netns ns
 link set wpefghijklmno0 up
 link add wpefghijklmno1 mtu 1450 master wgl-4098 type veth peer name eth1 netns ns

@@ -5,11 +5,11 @@ import type { Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { RECORDS_FOLDER } from "../../src/disks/known-disks.ts";
 import type { EngineClient } from "../../src/docker/engine/client.ts";
-import { COUNT_WAIT_MS, ROOM_ANSWER_MS } from "../../src/limits.ts";
+import { COUNT_WAIT_MS, DISK_SPACE_TIMEOUT_MS } from "../../src/limits.ts";
 import { createDiskMeter } from "../../src/space/disk-meter.ts";
 import { EngineFolders } from "../../src/space/engine-folders.ts";
 import { readDiskSpace } from "../../src/system/disk-space.ts";
-import { UseCounter } from "../../src/space/use-counter.ts";
+import { DiskUsageScanner } from "../../src/space/usage-scanner.ts";
 import { type Mount, parseMounts } from "../../src/system/mount-table.ts";
 import { createManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";
@@ -146,7 +146,7 @@ test("a disk that hangs gets one question, and hides no other", async () => {
   for (const questions of [2, 3]) {
     const disks = meter.disks();
     await expect.poll(() => asked).toHaveLength(questions);
-    await clock.advance(ROOM_ANSWER_MS);
+    await clock.advance(DISK_SPACE_TIMEOUT_MS);
     expect(await disks).toEqual([{ mountPoint: "/", room }, { mountPoint: "/nas" }]);
   }
 });
@@ -185,7 +185,7 @@ test("adds up folders, visits no remote one, and answers although a list hangs o
     await writeFile(join(top, name, "log"), randomBytes(1e6));
   }
   const clock = createManualClock();
-  const counter = new UseCounter(clock, {
+  const counter = new DiskUsageScanner(clock, {
     mounts: () => Promise.resolve([mount("/"), mount("/nas", { type: "nfs4" })]),
   });
   const logs = ["a", "b", "gone"].map((name) => ({ kind: "logs", path: join(top, name) }));

@@ -1,12 +1,12 @@
 import { mkdir, realpath, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CopyBarrier, CopyRequest, UnpackOptions } from "@waggle/swarm-state";
-import { checkStore } from "../../src/docker/copies/check.ts";
-import { Chain } from "../../src/docker/copies/points/chain.ts";
+import { scrubStore } from "../../src/docker/copies/scrub.ts";
+import { DeltaChain } from "../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
-import { type Change, packed, unpacked } from "../../src/docker/copies/records.ts";
-import { changesOf } from "../../src/docker/copies/sender.ts";
-import { Store } from "../../src/docker/copies/store.ts";
+import { type CopyRecord, packed, unpacked } from "../../src/docker/copies/records.ts";
+import { streamChanges } from "../../src/docker/copies/sender.ts";
+import { CopyStore } from "../../src/docker/copies/copy-store.ts";
 import { unpackStore } from "../../src/docker/copies/unpack.ts";
 import { run } from "./file-kinds.ts";
 import { testFolder } from "./folder.ts";
@@ -20,7 +20,7 @@ export interface CopyOptions extends Pick<CopyRequest, "origin" | "moment" | "mu
   readonly isRunning?: boolean;
   readonly identity?: string;
   /** Runs when a record leaves the sender. */
-  readonly onRecord?: (change: Change) => void;
+  readonly onRecord?: (change: CopyRecord) => void;
   readonly onPause?: () => void;
   readonly onResume?: () => void;
   readonly onBarrier?: (barrier: CopyBarrier) => unknown;
@@ -46,7 +46,8 @@ export async function openCopies(parent?: string) {
   const root = parent ?? (await realpath(await testFolder()));
   const [a, b, store] = [join(root, "a"), join(root, "b"), join(root, "store")];
   await Promise.all([mkdir(a), mkdir(b)]);
-  const inspect = async (folder = store) => (await Store.open(folder, () => undefined)).inspect();
+  const inspect = async (folder = store) =>
+    (await CopyStore.open(folder, () => undefined)).inspect();
 
   async function copy(options: CopyOptions = {}) {
     const {
@@ -79,8 +80,8 @@ export async function openCopies(parent?: string) {
       labels: {},
     }));
     const request = { ...options, volumes, workFolder: join(root, "work"), maxPauseMs, isThorough };
-    async function* watched(base: string): AsyncGenerator<Change> {
-      for await (const change of changesOf({ ...request, base }, containers, () => undefined)) {
+    async function* watched(base: string): AsyncGenerator<CopyRecord> {
+      for await (const change of streamChanges({ ...request, base }, containers, () => undefined)) {
         if (change.type === "blocks") seen.blockBytes += change.data.length;
         if (change.type === "entry") seen.entries++;
         options.onRecord?.(change);
@@ -88,7 +89,7 @@ export async function openCopies(parent?: string) {
       }
     }
     const changes = unpacked(packed(watched((await inspect())?.base ?? "")));
-    const target = await Store.open(store, () => options.onStep?.());
+    const target = await CopyStore.open(store, () => options.onStep?.());
     return { ...(await target.receive(changes, { ...options, isTemporary, isThorough })), ...seen };
   }
 
@@ -98,7 +99,7 @@ export async function openCopies(parent?: string) {
     await rm(out, { recursive: true, force: true });
     await mkdir(out);
     const stages = ["a", "b"].map((name) => ({ name, moveId, attempt: 1 }));
-    const opened = await Store.open(folder, () => undefined);
+    const opened = await CopyStore.open(folder, () => undefined);
     for (const { name, folder: from } of await unpackStore(
       opened,
       stages,
@@ -119,16 +120,16 @@ export async function openCopies(parent?: string) {
     await rm(join(root, "twin"), { recursive: true });
     return describe(out);
   }
-  const points = async (folder = store) => (await new Chain(folder).history())!.points;
+  const points = async (folder = store) => (await new DeltaChain(folder).history())!.points;
   /** What a restore of the point gives. */
   async function restored(pointId: string, folder = store) {
     const [out, temporary] = [join(root, "restored"), join(root, "temporary")];
     await rm(out, { recursive: true, force: true });
     await mkdir(out);
-    await Store.open(folder, ignoreProgress);
+    await CopyStore.open(folder, ignoreProgress);
     for (const name of ["a", "b"]) {
       const changes = unpacked(packed(changesOfPoint(folder, { pointId, name }, ignoreProgress)));
-      const target = await Store.open(temporary, ignoreProgress);
+      const target = await CopyStore.open(temporary, ignoreProgress);
       await target.receive(changes, { isTemporary: true, isThorough: true });
       const [stage] = await unpackStore(
         target,
@@ -140,7 +141,7 @@ export async function openCopies(parent?: string) {
     }
     return describe(out);
   }
-  const check = async () => checkStore(await Store.open(store, ignoreProgress), ignoreProgress);
+  const check = async () => scrubStore(await CopyStore.open(store, ignoreProgress), ignoreProgress);
   const sh = (script: string) => run(root, "sh", "-ec", script);
   return {
     root,

@@ -1,7 +1,7 @@
 import { mkdir, realpath, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KnownDisks } from "../../src/disks/known-disks.ts";
-import type { Machine } from "../../src/disks/locate.ts";
+import type { DiskProbe } from "../../src/disks/locate.ts";
 import type { Mount } from "../../src/system/mount-table.ts";
 import { createManualClock } from "./clock.ts";
 import { testFolder } from "./folder.ts";
@@ -15,7 +15,7 @@ export async function setupDisks() {
   const disks = new Map<string, Disk>([["/", { device: "8:1" }]]);
   const parentOf = (directory: string): string =>
     disks.has(dirname(directory)) ? dirname(directory) : parentOf(dirname(directory));
-  const machine: Machine = {
+  const machine: DiskProbe = {
     mounts: () =>
       Promise.resolve(
         [...disks].map(([directory, { type = "ext4", device = "8:17", root = "/" }]) => {

@@ -1,5 +1,5 @@
 import { createSystemClock } from "../../src/clock.ts";
-import { Pauses } from "../../src/docker/pauses/pauses.ts";
+import { PauseRegistry } from "../../src/docker/pauses/pauses.ts";
 import { EngineClient } from "../../src/docker/engine/client.ts";
 import type { ExecutorParts } from "../../src/docker/parts.ts";
 
@@ -10,5 +10,5 @@ export function pauseParts(
 ): Pick<ExecutorParts, "engine" | "clock" | "pauses"> {
   const clock = createSystemClock();
   const engine = new EngineClient(socketPath, clock);
-  return { engine, clock, pauses: new Pauses(engine, clock, directory) };
+  return { engine, clock, pauses: new PauseRegistry(engine, clock, directory) };
 }

@@ -2,7 +2,7 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { STACK_LABEL, type Task } from "@waggle/swarm-state";
 import type { Executor, RunningContainer } from "../../src/index.ts";
-import { ALONE_AFTER_MS, STEP_SILENCE_MS_MAX, WRITERS_CHECK_MS } from "../../src/limits.ts";
+import { ISOLATED_AFTER_MS, STEP_SILENCE_MS_MAX, WRITERS_CHECK_MS } from "../../src/limits.ts";
 import { setup, untilState } from "../support/agent.ts";
 import { createScriptedController } from "../support/controllers.ts";
 import { id, testTask } from "../support/tasks.ts";
@@ -89,7 +89,7 @@ test("an agent that restarts without managers still waits for a task that was un
   await first.agent.stop({ tasks: "leave-running" });
 
   const { agent, clock, endStops, shown } = await slowNode({}, first.directory);
-  await clock.advance(2 * ALONE_AFTER_MS);
+  await clock.advance(2 * ISOLATED_AFTER_MS);
   await expect.poll(shown).toBe(FOR_OLD);
   endStops();
   await untilState(agent, next.id, "running");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Executor } from "../../src/index.ts";
 import {
-  ALONE_AFTER_MS,
+  ISOLATED_AFTER_MS,
   MISSING_DISK_CHECK_MS,
   RESTART_RETRY_MS,
   STEP_SILENCE_MS_MAX,
@@ -70,7 +70,7 @@ test("a node without managers restarts a task only when its disk is back", async
   const { agent, calls, clock, controllers, status } = await nodeWithDisk(disk, first.directory);
   controllers[0]!.exit(1);
   await untilState(agent, task.id, "failed");
-  await clock.advance(2 * ALONE_AFTER_MS);
+  await clock.advance(2 * ISOLATED_AFTER_MS);
   await expect.poll(status).toMatchObject({ state: "failed", message: MISSING });
   expect(calls()).not.toContain("prepare");
   disk.isMounted = true;

@@ -4,7 +4,7 @@ import {
   ACME_NONCES_MAX,
   ACME_STARTED_MAX,
 } from "../limits.ts";
-import type { Fields } from "./answers.ts";
+import type { Fields } from "./responses.ts";
 
 /** An opaque cache that the clients of one account share, to save requests. */
 export interface AcmeCache {

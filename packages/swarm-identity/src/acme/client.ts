@@ -1,9 +1,9 @@
-import { firstOf } from "../x509/certificate.ts";
-import { fieldsOf, isUrl, requireUrl, retryAfterOf } from "./answers.ts";
+import { parseLeaf } from "../x509/certificate.ts";
+import { fieldsOf, isUrl, requireUrl, retryAfterOf } from "./responses.ts";
 import { AcmeError } from "./errors.ts";
 import { bindAccount } from "./jws.ts";
 import { type AcmeOrder, advanceOrder, type OrderProgress } from "./order.ts";
-import { type AcmeOptions, Session } from "./session.ts";
+import { type AcmeOptions, AcmeSession } from "./session.ts";
 
 export type { AcmeOrder, OrderProgress };
 
@@ -48,7 +48,7 @@ export interface AcmeClient {
  * @throws IdentityError `invalid-option` for a wrong key.
  */
 export function createAcmeClient(options: AcmeOptions): AcmeClient {
-  const session = new Session(options);
+  const session = new AcmeSession(options);
   return {
     terms: async () => {
       const meta = fieldsOf((await session.directory())["meta"]);
@@ -66,7 +66,7 @@ export function createAcmeClient(options: AcmeOptions): AcmeClient {
 }
 
 async function register(
-  session: Session,
+  session: AcmeSession,
   { email, externalAccount }: Registration,
 ): Promise<string> {
   const url = await session.urlOf("newAccount");
@@ -85,7 +85,7 @@ async function register(
 }
 
 async function createOrder(
-  session: Session,
+  session: AcmeSession,
   hosts: readonly string[],
   present?: string,
 ): Promise<string> {
@@ -103,7 +103,10 @@ async function createOrder(
   return requireUrl(headers["location"], "the order");
 }
 
-async function renewalWindow(session: Session, chain: string): Promise<RenewalWindow | undefined> {
+async function renewalWindow(
+  session: AcmeSession,
+  chain: string,
+): Promise<RenewalWindow | undefined> {
   const { renewalInfo } = await session.directory();
   const id = renewalId(chain);
   if (renewalInfo === undefined || id === undefined) return undefined;
@@ -121,6 +124,6 @@ function timeOf(value: unknown): number {
 
 /** Computes the certificate identifier of RFC 9773, section 4.1. */
 function renewalId(chain: string): string | undefined {
-  const { issuerKeyId, serial } = firstOf(chain);
+  const { issuerKeyId, serial } = parseLeaf(chain);
   return issuerKeyId && `${issuerKeyId.toString("base64url")}.${serial.toString("base64url")}`;
 }

@@ -3,9 +3,16 @@ import { createCertificateRequest } from "../certificate-request.ts";
 import { isIdentityError } from "../errors.ts";
 import { certificateToPem, parseCertificates } from "../x509/certificate.ts";
 import { fromPem } from "../x509/pem.ts";
-import { type Fields, fieldsOf, itemsOf, problemOf, requireUrl, retryAfterOf } from "./answers.ts";
+import {
+  type Fields,
+  fieldsOf,
+  itemsOf,
+  problemOf,
+  requireUrl,
+  retryAfterOf,
+} from "./responses.ts";
 import { AcmeError } from "./errors.ts";
-import type { Reply, Session } from "./session.ts";
+import type { Reply, AcmeSession } from "./session.ts";
 
 /** All that is needed to continue an order. */
 export interface AcmeOrder {
@@ -25,7 +32,7 @@ export type OrderProgress =
   | { readonly chain: string }
   | { readonly chain?: undefined; readonly retryAfterMs: number | undefined };
 
-export async function advanceOrder(session: Session, order: AcmeOrder): Promise<OrderProgress> {
+export async function advanceOrder(session: AcmeSession, order: AcmeOrder): Promise<OrderProgress> {
   let reply = await session.post(order.url);
   if (reply.fields["status"] === "ready") reply = await finalize(session, order, reply);
   const { status, certificate, error } = reply.fields;
@@ -45,7 +52,7 @@ export async function advanceOrder(session: Session, order: AcmeOrder): Promise<
 }
 
 /** Fetches the challenge of a `pending` authorization. Throws the reason if the authorization has failed. */
-async function pendingChallenge(session: Session, url: string): Promise<Fields | undefined> {
+async function pendingChallenge(session: AcmeSession, url: string): Promise<Fields | undefined> {
   const { status, challenges } = (await session.post(url)).fields;
   if (status === "valid") return undefined;
   const challenge = itemsOf(challenges)
@@ -58,7 +65,7 @@ async function pendingChallenge(session: Session, url: string): Promise<Fields |
 
 /** Starts the challenge once. At Let's Encrypt it stays `pending` during the validation, so only the cache knows of the start. */
 async function authorize(
-  session: Session,
+  session: AcmeSession,
   url: string,
   challengeUrl: string,
   { isOverdue }: AcmeOrder,
@@ -77,7 +84,11 @@ async function authorize(
 }
 
 /** Finalizes once. Let's Encrypt may still show the order as `ready` afterwards, and a second request would fail it. */
-async function finalize(session: Session, { hosts, key }: AcmeOrder, ready: Reply): Promise<Reply> {
+async function finalize(
+  session: AcmeSession,
+  { hosts, key }: AcmeOrder,
+  ready: Reply,
+): Promise<Reply> {
   const url = requireUrl(ready.fields["finalize"], "finalize");
   if (session.cache.hasStarted(url)) return ready;
   const { request } = createCertificateRequest(key, undefined, hosts);
@@ -93,7 +104,7 @@ async function finalize(session: Session, { hosts, key }: AcmeOrder, ready: Repl
   }
 }
 
-async function download(session: Session, url: unknown): Promise<string> {
+async function download(session: AcmeSession, url: unknown): Promise<string> {
   try {
     return (await session.post(requireUrl(url, "the certificate"))).body;
   } catch (error) {

@@ -1,6 +1,6 @@
 import type { KeyObject } from "node:crypto";
 import { ACME_ANSWER_BYTES_MAX, ACME_NONCE_ATTEMPTS_MAX } from "../limits.ts";
-import { type Fields, parseFields, problemOf, requireUrl, retryAfterOf } from "./answers.ts";
+import { type Fields, parseFields, problemOf, requireUrl, retryAfterOf } from "./responses.ts";
 import { type AcmeCache, Cache } from "./cache.ts";
 import { AcmeError } from "./errors.ts";
 import { jwkOf, openAccountKey, signRequest } from "./jws.ts";
@@ -45,7 +45,7 @@ export interface Reply extends AcmeAnswer {
 }
 
 /** Signed requests of one account, with their nonces. */
-export class Session {
+export class AcmeSession {
   readonly key: KeyObject;
   readonly cache: Cache;
   accountUrl: string | undefined;

@@ -17,7 +17,7 @@ import { algorithmOf, signStructure } from "./signer.ts";
 import { decodeTime, encodeTime } from "./time.ts";
 
 /** The fields of a certificate. Names and public key are in DER. */
-export interface Fields {
+export interface CertificateFields {
   readonly issuer: Buffer;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -26,7 +26,7 @@ export interface Fields {
 }
 
 /** A certificate that was read. */
-export interface ParsedCertificate extends Fields {
+export interface ParsedCertificate extends CertificateFields {
   readonly x509: X509Certificate;
   readonly key: KeyObject;
   /** The identifier of its key. Certificates that it signs refer to it. */
@@ -41,7 +41,7 @@ export interface ParsedCertificate extends Fields {
 const LABEL = "CERTIFICATE";
 
 /** The content of a new certificate, except for its issuer. */
-export interface Draft extends Omit<Fields, "issuer"> {
+export interface CertificateTemplate extends Omit<CertificateFields, "issuer"> {
   /** The extensions, except the key identifiers. */
   readonly extensions: readonly Buffer[];
   /** Default: computed from `publicKey`. */
@@ -59,7 +59,7 @@ export interface Issuer {
 
 /** Creates a key and its certificate, both as PEM. Without `issuer`, the certificate is self-signed. */
 export function createCertifiedKey(
-  draft: Omit<Draft, "publicKey">,
+  draft: Omit<CertificateTemplate, "publicKey">,
   entropy: Entropy,
   issuer?: Issuer,
 ): { readonly certificate: string; readonly key: string } {
@@ -71,7 +71,11 @@ export function createCertifiedKey(
 }
 
 /** Signs a certificate and returns it as PEM. */
-export function signCertificate(draft: Draft, issuer: Issuer, entropy: Entropy): string {
+export function signCertificate(
+  draft: CertificateTemplate,
+  issuer: Issuer,
+  entropy: Entropy,
+): string {
   const { subject, publicKey, extensions, keyId = keyIdOf(publicKey) } = draft;
   const algorithm = algorithmOf(issuer.key);
   if (!algorithm) throw new IdentityError("bad-authority", "the authority's key cannot sign");
@@ -106,7 +110,7 @@ export function parseCertificates(pem: string): ParsedCertificate[] {
  * Reads the first certificate in a PEM text.
  * @throws IdentityError `bad-certificate`.
  */
-export function firstOf(chain: string): ParsedCertificate {
+export function parseLeaf(chain: string): ParsedCertificate {
   const [first] = parseCertificates(chain);
   if (first === undefined) throw badCertificate("it is missing");
   return first;

@@ -68,7 +68,7 @@ export function readElements(bytes: Buffer): Element[] {
 }
 
 /** Reads the only element in `bytes`, which must have this tag, and returns the elements in it. */
-export function readOnly(bytes: Buffer, tag: number): Element[] {
+export function readSingleElement(bytes: Buffer, tag: number): Element[] {
   const [only, ...others] = readElements(bytes);
   if (others.length > 0) throw new DerError("it has trailing bytes");
   return readElements(bodyOf(only, tag));

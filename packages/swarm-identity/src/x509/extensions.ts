@@ -5,7 +5,7 @@ import {
   encode,
   objectId,
   readElements,
-  readOnly,
+  readSingleElement,
   sequence,
   Tag,
   type Element,
@@ -93,13 +93,13 @@ function bytesOf(address: string): Buffer {
 
 /** The usual identifier of a public key: the SHA-1 of its bits. It only helps to find the issuer; nothing trusts it. */
 export function keyIdOf(publicKey: Buffer): Buffer {
-  const [, bits] = readOnly(publicKey, Tag.sequence);
+  const [, bits] = readSingleElement(publicKey, Tag.sequence);
   return createHash("sha1").update(bodyOf(bits, Tag.bitString).subarray(1)).digest();
 }
 
 /** Reads the list of extensions. */
 export function decodeExtensions(list: Buffer): Extension[] {
-  return readOnly(list, Tag.sequence).map((element) => {
+  return readSingleElement(list, Tag.sequence).map((element) => {
     const parts = readElements(bodyOf(element, Tag.sequence));
     const [id] = parts;
     const name = (Object.keys(ids) as ExtensionName[]).find((key) => id?.raw.equals(ids[key]));
@@ -117,7 +117,9 @@ export function subjectKeyIdOf(extensions: readonly Extension[]): Buffer | undef
 /** Returns the identifier of the key that signed the certificate, if it has one. */
 export function authorityKeyIdOf(extensions: readonly Extension[]): Buffer | undefined {
   const found = extensions.find(({ name }) => name === "authorityKeyId");
-  return found && readOnly(found.value, Tag.sequence).find(({ tag }) => tag === 0x80)?.body;
+  return (
+    found && readSingleElement(found.value, Tag.sequence).find(({ tag }) => tag === 0x80)?.body
+  );
 }
 
 /**
@@ -126,7 +128,7 @@ export function authorityKeyIdOf(extensions: readonly Extension[]): Buffer | und
  */
 export function restrictionOf(extensions: readonly Extension[]): string | undefined {
   const constraints = extensions.find(({ name }) => name === "basicConstraints");
-  const parts: Element[] = constraints ? readOnly(constraints.value, Tag.sequence) : [];
+  const parts: Element[] = constraints ? readSingleElement(constraints.value, Tag.sequence) : [];
   if (parts.length > 1) return "a path length (pathlen)";
   if (extensions.some(({ name }) => name === "extendedKeyUsage")) return "an extended key usage";
   if (extensions.some(({ name }) => name === "nameConstraints")) return "name constraints";

@@ -4,7 +4,7 @@ import {
   encode,
   objectId,
   readElements,
-  readOnly,
+  readSingleElement,
   sequence,
   Tag,
 } from "./der.ts";
@@ -34,7 +34,7 @@ export function encodeName(attributes: readonly (readonly [Attribute, string])[]
  * it is refused.
  */
 export function decodeName(der: Buffer, wanted: readonly Attribute[]): string[] {
-  const parts = readOnly(der, Tag.sequence).map((set) => {
+  const parts = readSingleElement(der, Tag.sequence).map((set) => {
     const [pair, ...others] = readElements(bodyOf(set, Tag.set));
     if (others.length > 0) throw new DerError("its subject has an unexpected form");
     const [id, value] = readElements(bodyOf(pair, Tag.sequence));

@@ -3,7 +3,7 @@ import { systemEntropy } from "../../src/entropy.ts";
 import { createHostAuthority } from "../../src/index.ts";
 import { openAuthority } from "../../src/x509/authority.ts";
 import { signCertificate } from "../../src/x509/certificate.ts";
-import { readElements, readOnly, sequence, Tag } from "../../src/x509/der.ts";
+import { readElements, readSingleElement, sequence, Tag } from "../../src/x509/der.ts";
 import { serverExtensions } from "../../src/x509/extensions.ts";
 
 export const BASE = "https://authority.test";
@@ -140,7 +140,7 @@ export class StrictAuthority {
     if (order.publicKey !== undefined && this.lags)
       order.error = problem("serverInternal", "finalized twice");
     if (statusOf(order) !== "ready") return answer(403, problem("orderNotReady", "not ready"));
-    const [content] = readOnly(Buffer.from(csr, "base64url"), Tag.sequence);
+    const [content] = readSingleElement(Buffer.from(csr, "base64url"), Tag.sequence);
     const [, subject, key] = readElements(content!.body);
     if (subject!.body.length > 64) return answer(400, problem("badCSR", "the CN is too long"));
     order.publicKey = key!.raw;

@@ -8,7 +8,7 @@ import {
   type Schema,
   text,
 } from "@waggle/swarm-state/schema";
-import { requireConfined, storeOf } from "../features/users/access/guard.ts";
+import { requireConfined, guardStore } from "../features/users/access/guard.ts";
 import { isRestricted, refusal, requireOwner } from "../rules/ownership.ts";
 import { taskRule } from "../features/users/access/service-rules.ts";
 import { ControlError } from "../errors.ts";
@@ -78,7 +78,7 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
         // Copy only these fields: the other fields of a `User` must not be stored in a deployment.
         const caller = { name, role, stacks };
         return write.run(
-          { ...context, caller, store: storeOf(context.store, caller) },
+          { ...context, caller, store: guardStore(context.store, caller) },
           request as never,
         );
       },

@@ -4,9 +4,9 @@ import { type ExplainContext, ranked } from "../explain/context.ts";
 import type { ChangePreview, Explanation, ProposedChange } from "../explain/explanation.ts";
 import { withFailingWork } from "../explain/failing-work.ts";
 import { withFork } from "../explain/fork.ts";
-import { transactionOf } from "../features/users/access/guard.ts";
+import { guardTransaction } from "../features/users/access/guard.ts";
 import { requireObject } from "../require.ts";
-import type { NamedObject } from "../rules/words.ts";
+import type { NamedObject } from "../rules/format.ts";
 
 /** Reads that explain the state, or the effects of a change. */
 export interface ExplainReads {
@@ -36,7 +36,7 @@ export const explainReads: ReadMethods<ExplainReads> = {
     withFork(context, async (work) => {
       const { previewChange } = await import("../explain/preview-change.ts");
       const { membership, caller } = context;
-      const guard = (tx: Transaction): Transaction => transactionOf(tx, caller);
+      const guard = (tx: Transaction): Transaction => guardTransaction(tx, caller);
       return previewChange({ ...work, membership, guard }, change);
     }),
 };

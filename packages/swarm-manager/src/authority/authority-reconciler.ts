@@ -5,11 +5,11 @@ import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { LeaderContext, LeaderReconciler } from "../loop/reconcilers.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import { AwaitedNodes } from "./awaited-nodes.ts";
-import { gossipKeysDueMs, turnGossipKeys } from "./gossip-keys.ts";
+import { gossipKeysDueMs, rotateGossipKeys } from "./gossip-keys.ts";
 import { OVERDUE_GOSSIP_KEY_DELAY_MS, PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
-import { swarmSizeOf } from "./trust-of.ts";
+import { swarmSizeOf } from "./node-trust.ts";
 import {
   AUTHORITY_STATE_VERSION,
   beginSwitch,
@@ -107,7 +107,7 @@ export class AuthorityReconciler implements LeaderReconciler {
     const createSecret = (): string => this.#options.crypto.createSecret();
     return {
       dueMs: Math.max(gossipKeysDueMs(cluster.keys), this.#gossipKeysRestUntilMs),
-      take: (nowMs) => ({ ...cluster, keys: turnGossipKeys(cluster.keys, nowMs, createSecret) }),
+      take: (nowMs) => ({ ...cluster, keys: rotateGossipKeys(cluster.keys, nowMs, createSecret) }),
     };
   }
 

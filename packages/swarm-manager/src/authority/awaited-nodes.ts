@@ -1,6 +1,6 @@
 import type { Node } from "@waggle/swarm-state";
 import { DOWN_WORKER_WAIT_MS } from "./limits.ts";
-import { roleOf } from "./trust-of.ts";
+import { roleOf } from "./node-trust.ts";
 
 /** The nodes that do not use a certificate of a certain issuer yet. */
 export class AwaitedNodes {

@@ -1,7 +1,7 @@
 import type { SwarmKeys } from "@waggle/swarm-state";
 import { GOSSIP_KEY_INTERVAL_MS_MIN, GOSSIP_KEY_LIFETIME_MS, PROPAGATION_MS } from "./limits.ts";
 
-/** When {@link turnGossipKeys} next changes something. */
+/** When {@link rotateGossipKeys} next changes something. */
 export function gossipKeysDueMs(keys: SwarmKeys): number {
   const { keys: ring, primaryId } = keys.gossip;
   const nextPrimary = ring.find(({ id }) => id > primaryId);
@@ -16,7 +16,7 @@ export function gossipKeysDueMs(keys: SwarmKeys): number {
  * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key
  * follows its own age, so further removals do not delay the exclusion of an earlier node.
  */
-export function turnGossipKeys(
+export function rotateGossipKeys(
   keys: SwarmKeys,
   nowMs: number,
   createSecret: () => string,

@@ -6,7 +6,7 @@ import type { CryptoPort, SignedCertificate } from "../ports/crypto.ts";
 import { NODE_CERTIFICATE_MS_MIN, REVOKED_KEYS_MAX } from "./limits.ts";
 import { isKeyOfNode, type ProvenKey } from "./node-key.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
-import { roleOf } from "./trust-of.ts";
+import { roleOf } from "./node-trust.ts";
 import { lacksCertificate } from "./upgrade.ts";
 
 /**

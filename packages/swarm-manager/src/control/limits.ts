@@ -69,7 +69,7 @@ export const NETWORK_MTU_MAX = 65_485;
 export const ENGINE_RANGE_BITS = 29;
 
 /** Tasks that one rebalance of a service moves. The rest needs another one. */
-export const MOVES_AT_ONCE_MAX = 200;
+export const MOVES_PER_REBALANCE_MAX = 200;
 
 /** Moves in the preview of a rebalance; more are left out. With a thousand nodes, finding them takes two seconds. */
 export const PREVIEWED_MOVES_MAX = 2_000;
@@ -93,7 +93,7 @@ export const ALIASES_LENGTH_MAX = 1_024;
  * Tasks that are read for a list before yielding to the event loop: a few milliseconds. Longer lists are read
  * one at a time.
  */
-export const TASKS_PER_LIST_TURN_MAX = 5_000;
+export const TASKS_PER_LIST_SLICE_MAX = 5_000;
 
 /** Characters of an image reference, with its tag and digest. Longer ones are refused. */
 export const IMAGE_REFERENCE_LENGTH_MAX = 1_024;

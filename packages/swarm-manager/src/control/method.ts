@@ -9,7 +9,7 @@ import type { IssuerPort } from "../ports/issuer.ts";
 import type { MembershipPort } from "../ports/membership.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
-import type { NextTime } from "../rules/schedules/times.ts";
+import type { NextTime } from "../rules/schedules/occurrences.ts";
 import type { ManagerView } from "./api.ts";
 
 /** The dependencies of the control API methods. */

@@ -2,7 +2,7 @@ import type { Service, Task, View } from "@waggle/swarm-state";
 import { mayComplete } from "@waggle/swarm-state/internal";
 import { addCount } from "../internal/maps.ts";
 import { groupReplicas, isInCurrentRun, isResult } from "../planner/replicas.ts";
-import { isLive } from "../planner/task-facts.ts";
+import { isLive } from "../planner/task-predicates.ts";
 import type { FullServiceView } from "./api.ts";
 
 /** Adds the task counts to a service. For a job, only the tasks of its current run count. */

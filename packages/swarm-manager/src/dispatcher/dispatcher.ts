@@ -13,11 +13,11 @@ import {
   IDENTITY_IN_USE,
   RESTART_RECORDED,
 } from "@waggle/swarm-state/internal";
-import type { Turns } from "@waggle/swarm-state/turns";
+import type { TimeSlicer } from "@waggle/swarm-state/turns";
 import { isKeyOfNode } from "../authority/node-key.ts";
 import { securedCluster, usesOnlyCertificates } from "../authority/secured-cluster.ts";
-import { swarmSizeOf, trustOf } from "../authority/trust-of.ts";
-import { type Clock, createTurns } from "../clock.ts";
+import { swarmSizeOf, trustOf } from "../authority/node-trust.ts";
+import { type Clock, createTimeSlicer } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { silentLogger, type Logger } from "../logger.ts";
@@ -28,7 +28,7 @@ import { DESCRIPTIONS_REPEAT_MS, SESSION_STEPS_PER_TURN_MAX, SESSIONS_MAX } from
 import type { SessionChannel, SessionPeer } from "./session-channel.ts";
 import { SessionReporter } from "./session-reporter.ts";
 import { Session, type SessionHooks } from "./session.ts";
-import { spread } from "./spread.ts";
+import { stagger } from "./stagger.ts";
 import { type PendingReport, StatusBatcher } from "./status-batcher.ts";
 
 /** Options of {@link createDispatcher}. */
@@ -90,14 +90,14 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
 }
 
 /** Whether two descriptions come from the same process. Earlier releases have no `runId`. */
-function isSameHolder(a: NodeDescription | undefined, b: NodeDescription | undefined): boolean {
+function isSameProcess(a: NodeDescription | undefined, b: NodeDescription | undefined): boolean {
   return a?.runId === b?.runId && a?.address === b?.address;
 }
 
 class AgentDispatcher implements Dispatcher, SessionHooks {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly turns: Turns;
+  readonly slicer: TimeSlicer;
   readonly #options: DispatcherOptions;
   readonly #sessionsMax: number;
   readonly #assignments: AssignmentSource;
@@ -123,7 +123,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#options = options;
     this.clock = clock;
     this.logger = logger;
-    this.turns = createTurns(clock, SESSION_STEPS_PER_TURN_MAX);
+    this.slicer = createTimeSlicer(clock, SESSION_STEPS_PER_TURN_MAX);
     this.#sessionsMax = options.sessionsMax ?? SESSIONS_MAX;
     this.#assignments = new AssignmentSource(() => options.store.view());
     this.#batcher = new StatusBatcher(leader, clock, logger);
@@ -180,7 +180,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#stopRepeating?.();
     const running = [...this.#sessions.values()];
     for (const session of [...this.#sessions.keys()]) session.drop();
-    this.turns.stop();
+    this.slicer.stop();
     await Promise.all(running);
     this.#reporter.stop();
   }
@@ -272,7 +272,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
       const { type, object } = change;
       if (object.kind === "node") {
         const previous = change.type === "update" ? change.previous : undefined;
-        if (previous?.kind === "node" && !isSameHolder(previous.description, object.description))
+        if (previous?.kind === "node" && !isSameProcess(previous.description, object.description))
           this.#checkHolder(object);
         else if (previous?.kind === "node") this.#checkDescription(previous, object);
         managersChanged ||= this.#isManager(object);
@@ -305,7 +305,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     const { store, hasOtherHolder } = this.#options;
     const node = store.view().get("node", hello.nodeId);
     if (node?.description === undefined || !this.#isAuthentic(session)) return undefined;
-    if (isSameHolder(node.description, hello.description)) return undefined;
+    if (isSameProcess(node.description, hello.description)) return undefined;
     const isHeld = await hasOtherHolder?.(node, hello.description, session.channel.remote.host);
     return isHeld === true ? node.description.address : undefined;
   }
@@ -316,7 +316,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
    */
   #checkHolder({ id, description }: Node): void {
     const session = this.#byNode.get(id);
-    if (session !== undefined && !isSameHolder(session.description, description)) session.drop();
+    if (session !== undefined && !isSameProcess(session.description, description)) session.drop();
   }
 
   /**
@@ -366,7 +366,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     };
     const { clock } = this;
     const sessions = [...this.#byNode.values()];
-    this.#stopRepeating = spread(sessions, repeat, { clock, durationMs: DESCRIPTIONS_REPEAT_MS });
+    this.#stopRepeating = stagger(sessions, repeat, { clock, durationMs: DESCRIPTIONS_REPEAT_MS });
   }
 
   #onDown(nodeId: string): void {

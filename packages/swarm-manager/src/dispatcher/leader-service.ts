@@ -4,7 +4,7 @@ import { understoodVersion } from "@waggle/swarm-state/internal";
 import { ControlError, throwAsControlError } from "../errors.ts";
 import { chunksOf } from "../internal/chunks.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
+import { isTooLarge, writeWithSplitting } from "../internal/write-with-splitting.ts";
 import { RESTARTING_MESSAGE } from "../rules/node-restart.ts";
 import type {
   LateSessions,
@@ -87,7 +87,7 @@ async function writeInParts<T>(
     }
   };
   for (const part of chunksOf(items, partMax))
-    await writeHalved(part, write).catch(throwAsControlError);
+    await writeWithSplitting(part, write).catch(throwAsControlError);
 }
 
 /** Stores task statuses. Ignores states that precede the stored one, and unchanged statuses. */

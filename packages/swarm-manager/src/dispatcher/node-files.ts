@@ -1,6 +1,6 @@
 import { dependencyKey, hasEnded } from "@waggle/swarm-state";
 import type { Config, Secret, Task, View } from "@waggle/swarm-state";
-import { wasAssigned } from "../planner/task-facts.ts";
+import { wasAssigned } from "../planner/task-predicates.ts";
 import { FILE_CHARACTERS_PER_MESSAGE_MAX } from "./limits.ts";
 
 type File = Secret | Config;
@@ -75,7 +75,7 @@ export class NodeFiles {
   /** New files and versions for one message. */
   takeNew(view: View): readonly File[] {
     const files: File[] = [];
-    let room = FILE_CHARACTERS_PER_MESSAGE_MAX;
+    let budget = FILE_CHARACTERS_PER_MESSAGE_MAX;
     for (const key of this.#changed) {
       const user = this.#users.get(key);
       const file = user && view.get(user.kind, user.id);
@@ -85,8 +85,8 @@ export class NodeFiles {
       } else {
         this.#unused.delete(key);
         if (file.version !== sentVersion) {
-          room -= file.spec.data.length;
-          if (room < 0 && files.length > 0) break;
+          budget -= file.spec.data.length;
+          if (budget < 0 && files.length > 0) break;
           files.push(file);
           this.#sent.set(key, file.version);
         }

@@ -1,6 +1,6 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { newPathsOf } from "../rules/new-paths.ts";
 import { ASSIGNMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 

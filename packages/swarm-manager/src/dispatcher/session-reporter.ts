@@ -2,7 +2,7 @@ import { type NodeDescription, STATE_VERSION } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
 import type { LeaderPort, SessionClosed } from "./leader-port.ts";
 import { CLOSE_REPORT_ATTEMPTS_MAX } from "./limits.ts";
-import { Retries } from "./retries.ts";
+import { ReportRetrier } from "./report-retrier.ts";
 
 /** An open session, as reported to the leader. */
 export interface ReportedSession {
@@ -29,7 +29,7 @@ interface Entry {
 /** Reports this manager's sessions to the current leader, and retries until it succeeds. */
 export class SessionReporter {
   readonly #options: SessionReporterOptions;
-  readonly #retries: Retries;
+  readonly #retries: ReportRetrier;
   /** By session id. */
   readonly #entries = new Map<string, Entry>();
   #announcement = 0;
@@ -37,7 +37,7 @@ export class SessionReporter {
 
   constructor(options: SessionReporterOptions) {
     this.#options = options;
-    this.#retries = new Retries(options.clock);
+    this.#retries = new ReportRetrier(options.clock);
   }
 
   /** Reports a new session, or a changed description. */
@@ -60,11 +60,11 @@ export class SessionReporter {
    * one.
    */
   async announce(): Promise<void> {
-    const turn = ++this.#announcement;
+    const generation = ++this.#announcement;
     this.#announcing += 1;
     await this.#retryUntilReported(
       () => this.#sendAnnouncement(),
-      () => turn === this.#announcement,
+      () => generation === this.#announcement,
     );
     this.#announcing -= 1;
   }

@@ -10,7 +10,7 @@ import {
   type Trust,
 } from "@waggle/swarm-state";
 import { isSameTrust } from "@waggle/swarm-state/internal";
-import type { Turns } from "@waggle/swarm-state/turns";
+import type { TimeSlicer } from "@waggle/swarm-state/turns";
 import type { Clock } from "../clock.ts";
 import type { Logger } from "../logger.ts";
 import type { AssignmentSet } from "./assignment-set.ts";
@@ -30,7 +30,7 @@ import type { SessionChannel, SessionPeer } from "./session-channel.ts";
 export interface SessionHooks {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly turns: Turns;
+  readonly slicer: TimeSlicer;
   /** Decides on a `hello`: calls `accept`, `refuse` or `drop` of the session. Never rejects. */
   admit(session: Session, hello: SessionHello): Promise<void>;
   /** Forwards statuses; resolves when the queue has capacity for more. */
@@ -100,7 +100,7 @@ export class Session {
     try {
       for await (const frame of this.channel.frames) {
         this.#hooks.heard(this);
-        await this.#hooks.turns.pause();
+        await this.#hooks.slicer.pause();
         const message = decodeAgentMessage(frame);
         if (message.type === "bye") {
           reason = "bye";
@@ -220,7 +220,7 @@ export class Session {
   async #pump(): Promise<void> {
     this.#sending = true;
     try {
-      const { turns } = this.#hooks;
+      const { slicer: turns } = this.#hooks;
       await turns.pause();
       while (this.#state === "open" && this.#assignments?.prepare() === true) await turns.pause();
       for (let message = this.#next(); message !== undefined; message = this.#next()) {

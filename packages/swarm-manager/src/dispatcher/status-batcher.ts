@@ -10,7 +10,7 @@ import {
   STATUS_BATCH_ITEMS_MAX,
   STATUS_ITEMS_PENDING_MAX,
 } from "./limits.ts";
-import { Retries } from "./retries.ts";
+import { ReportRetrier } from "./report-retrier.ts";
 
 /** A session's report that the leader has not stored yet. */
 export interface PendingReport {
@@ -35,7 +35,7 @@ export class StatusBatcher {
   readonly #leader: Pick<LeaderPort, "reportStatuses">;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #retries: Retries;
+  readonly #retries: ReportRetrier;
   #queue: PendingReport[] = [];
   /** Number of statuses of the first queued report that were already put into a batch. */
   #taken = 0;
@@ -48,12 +48,12 @@ export class StatusBatcher {
   #isUrgent = false;
   #stopped = false;
   #timer: { readonly dueMs: number; readonly cancel: () => void } | undefined;
-  readonly #waitingForRoom: (() => void)[] = [];
+  readonly #waitingForCapacity: (() => void)[] = [];
 
   constructor(leader: Pick<LeaderPort, "reportStatuses">, clock: Clock, logger: Logger) {
     this.#leader = leader;
     this.#clock = clock;
-    this.#retries = new Retries(clock);
+    this.#retries = new ReportRetrier(clock);
     this.#logger = logger;
   }
 
@@ -65,7 +65,7 @@ export class StatusBatcher {
     this.#isUrgent ||= report.statuses.some(hasEnded);
     this.#schedule();
     if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX) return Promise.resolve();
-    return new Promise((resolve) => this.#waitingForRoom.push(resolve));
+    return new Promise((resolve) => this.#waitingForCapacity.push(resolve));
   }
 
   /** Drops waiting reports. Agents send them again, since they were not acknowledged. */
@@ -74,7 +74,7 @@ export class StatusBatcher {
     this.#timer?.cancel();
     this.#queue = [];
     this.#retries.stop();
-    for (const resolve of this.#waitingForRoom.splice(0)) resolve();
+    for (const resolve of this.#waitingForCapacity.splice(0)) resolve();
   }
 
   /** Schedules the next batch. After an idle period it is sent immediately, so that other nodes quickly see that a task has ended. */
@@ -106,7 +106,7 @@ export class StatusBatcher {
       for (const { written } of finished) written(finished.length >= BUSY_BATCH_REPORTS_MIN);
     this.#pendingItems -= size;
     if (this.#pendingItems < STATUS_ITEMS_PENDING_MAX)
-      for (const resolve of this.#waitingForRoom.splice(0)) resolve();
+      for (const resolve of this.#waitingForCapacity.splice(0)) resolve();
     this.#sending = false;
     this.#schedule();
   }
@@ -116,8 +116,8 @@ export class StatusBatcher {
     let size = 0;
     let finished = 0;
     for (const report of this.#queue) {
-      const room = STATUS_BATCH_ITEMS_MAX - size;
-      const statuses = report.statuses.slice(this.#taken, this.#taken + room);
+      const capacity = STATUS_BATCH_ITEMS_MAX - size;
+      const statuses = report.statuses.slice(this.#taken, this.#taken + capacity);
       parts.push({ statuses, isOutdated: report.isOutdated });
       size += statuses.length;
       this.#taken += statuses.length;

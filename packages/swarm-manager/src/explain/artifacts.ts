@@ -7,7 +7,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { isMajority, missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
-import { counted, durationText } from "../rules/words.ts";
+import { pluralize, durationText } from "../rules/format.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -69,7 +69,7 @@ export function readsNodeKeys(
     return engine !== undefined && (isRoot || !engine.features?.includes("process-privileges"));
   });
   if (exposed.length === 0) return [];
-  const text = `On ${counted(exposed.length, "node")} it runs as the node's own user, so it can read the node's keys.`;
+  const text = `On ${pluralize(exposed.length, "node")} it runs as the node's own user, so it can read the node's keys.`;
   const advice = isRoot ? "Remove the user from its spec." : "Run the nodes as root on Linux.";
   return [info("reads-node-keys", text, { advice: [advice] })];
 }

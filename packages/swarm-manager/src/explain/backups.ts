@@ -1,7 +1,7 @@
 import { clusterOf, type LastBackup } from "@waggle/swarm-state";
 import { isBackupLate } from "../rules/backups.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
-import { durationText } from "../rules/words.ts";
+import { durationText } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 

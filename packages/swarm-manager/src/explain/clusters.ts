@@ -3,9 +3,9 @@ import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { groupBy } from "../internal/maps.ts";
 import { clusterOfService } from "../planner/clusters/lookup.ts";
 import { clusterMembers, isMissing, type Member } from "../planner/clusters/members.ts";
-import { isAvailable, wasAssigned } from "../planner/task-facts.ts";
+import { isAvailable, wasAssigned } from "../planner/task-predicates.ts";
 import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
-import { namedNode } from "../rules/words.ts";
+import { namedNode } from "../rules/format.ts";
 import { info } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -50,25 +50,25 @@ export function sharedNodes(view: View, members: readonly Member[]): Finding[] {
     if (nodeId === "" || here.length < Math.max(2, members.length / 2)) return [];
     const node = namedNode(view, nodeId);
     const text = `${namesOf(here)} share the node ${node.name}, so their cluster loses its quorum if that node fails.`;
-    const hasRoom = [...view.list("node")].some(
+    const hasSpareNode = [...view.list("node")].some(
       (each) => isAvailable(each) && !byNode.has(each.id),
     );
     const advice = [
-      howToPart(
+      howToSeparate(
         here.flatMap((member) => taskOf(member) ?? []),
-        hasRoom,
+        hasSpareNode,
       ),
     ];
     return [info("cluster-shares-node", text, { advice, related: [node] })];
   });
 }
 
-function howToPart(tasks: readonly Task[], hasRoom: boolean): string {
+function howToSeparate(tasks: readonly Task[], hasSpareNode: boolean): string {
   const volumes = tasks.flatMap(localVolumesOf);
   const shared = volumes.find((name, at) => volumes.indexOf(name) < at);
   if (shared !== undefined)
     return `The volume ${shared} keeps them together. If they only read it, mount secrets instead, or choose \`files\` in \`x-folders\` for a relative path. Otherwise give each member its own volume.`;
-  const first = hasRoom ? "If its constraints and paths allow it," : "Add a machine, and then";
+  const first = hasSpareNode ? "If its constraints and paths allow it," : "Add a machine, and then";
   const volume = volumes.at(-1);
   return volume === undefined
     ? `${first} place a member on another node.`

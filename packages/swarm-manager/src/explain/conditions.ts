@@ -1,7 +1,7 @@
 import type { Node, NodeCondition, Service, View } from "@waggle/swarm-state";
 import { conditionsOf } from "@waggle/swarm-state/internal";
 import { NAMED_NODES_MAX } from "../rules/limits.ts";
-import { counted, namedNode, nodeNames } from "../rules/words.ts";
+import { pluralize, namedNode, nodeNames } from "../rules/format.ts";
 import { type ExplainContext, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -81,9 +81,9 @@ export async function closedPorts(
   return [...groups.values()]
     .filter(({ messages }) => messages.size > 0)
     .map(({ port, messages, more }) => {
-      const verb = more === 0 ? "is" : `and ${counted(more, "other")} are`;
+      const verb = more === 0 ? "is" : `and ${pluralize(more, "other")} are`;
       const nodeIds = [...messages.keys()];
-      const text = `Its port ${port} ${verb} not open on ${counted(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}).`;
+      const text = `Its port ${port} ${verb} not open on ${pluralize(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}).`;
       return problem("port-not-open", text, {
         details: [...messages]
           .slice(0, NAMED_NODES_MAX)

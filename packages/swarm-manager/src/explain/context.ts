@@ -38,7 +38,7 @@ export function ranked(findings: readonly Finding[]): readonly Finding[] {
 }
 
 /** A finding about a task, computed on demand. */
-export interface Topic {
+export interface LazyFinding {
   /** Tasks of a service with the same key get the same finding, so it is computed for only one of them. */
   readonly key: string;
   readonly explain: () => Finding | Promise<Finding>;

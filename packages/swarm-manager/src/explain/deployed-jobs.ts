@@ -4,7 +4,7 @@ import { wasInterrupted } from "@waggle/swarm-state/internal";
 import { hadToLeaveNode } from "../planner/restart-policy.ts";
 import { LOST_TASK_WAIT_MS } from "../rules/limits.ts";
 import { deploymentsOf, findStack } from "../rules/stack-members.ts";
-import { durationText } from "../rules/words.ts";
+import { durationText } from "../rules/format.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 

@@ -5,18 +5,18 @@ import { LIVENESS_DEFAULTS, withSwarmSettings } from "../liveness/options.ts";
 import { accusersOf } from "../liveness/outage.ts";
 import { wasShutDown } from "../planner/causes.ts";
 import { countTask, emptyUsage } from "../planner/node-usage.ts";
-import { isHeld, isLive } from "../planner/task-facts.ts";
+import { isHeld, isLive } from "../planner/task-predicates.ts";
 import type { Suspicion } from "../ports/gossip.ts";
 import { EXPECT_RESTART_LABEL } from "../rules/node-restart.ts";
 import {
   bytesText,
-  counted,
+  pluralize,
   cpusText,
   durationText,
   namedNode,
   nodeArgument,
   serviceOf,
-} from "../rules/words.ts";
+} from "../rules/format.ts";
 import { waitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
 import { clustersOfNode } from "./clusters.ts";
@@ -25,8 +25,8 @@ import { type ExplainContext, info, problem, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 import { downText, heldFinding, votesOn } from "./outage.ts";
-import { createTrial } from "./placement.ts";
-import { pointsOfNode } from "./points.ts";
+import { createFeasibilityCheck } from "./placement.ts";
+import { pointsOfNode } from "./recovery-points.ts";
 import { standbysOfNode } from "./standby.ts";
 import { agreementOf, stateFindings } from "./state-check.ts";
 import { volumesOfNode } from "./volumes.ts";
@@ -35,7 +35,7 @@ const START_ADVICE =
   "Start it on its machine: `sudo systemctl start swarm-node`, or `swarm-node run` with the same options as before.";
 
 /** Information about a node that is not in the replicated state. */
-export interface LiveFacts {
+export interface LiveNodeStatus {
   readonly suspicion: Suspicion | undefined;
   readonly manager: ManagerView | undefined;
 }
@@ -44,7 +44,7 @@ export interface LiveFacts {
 export function findingsOfNode(
   context: ExplainContext,
   node: Node,
-  { suspicion, manager }: LiveFacts,
+  { suspicion, manager }: LiveNodeStatus,
 ): Finding[] {
   const { view } = context;
   const name = nodeArgument(view, node.id);
@@ -64,7 +64,7 @@ export function findingsOfNode(
 export async function explainNode(
   context: ExplainContext,
   node: Node,
-  facts: LiveFacts,
+  facts: LiveNodeStatus,
 ): Promise<Explanation> {
   const { view } = context;
   const name = nodeArgument(view, node.id);
@@ -80,7 +80,8 @@ export async function explainNode(
     findings.push(
       info("node-paused", "It is paused: it keeps its tasks and gets no new ones.", { advice }),
     );
-  else if (node.status.state === "ready") findings.push(...(await turnedAway(context, node)));
+  else if (node.status.state === "ready")
+    findings.push(...(await explainRejectedTasks(context, node)));
   return {
     ...namedNode(view, node.id),
     summary: [summaryOf(view, node), ...agreementOf(facts.manager)].join(" "),
@@ -93,7 +94,7 @@ function summaryOf(view: View, node: Node): string {
   for (const task of view.tasksOfNode(node.id))
     if (task.mayStay !== true) countTask(usage, task, 1);
   const total = node.description?.resources ?? NO_RESOURCES;
-  const state = `State ${node.status.state}, availability ${node.spec.availability}, ${counted(usage.liveTasks, "task")}.`;
+  const state = `State ${node.status.state}, availability ${node.spec.availability}, ${pluralize(usage.liveTasks, "task")}.`;
   if (usage.nanoCpus + usage.memoryBytes === 0 || node.status.state === "down") return state;
   const cpus = `${cpusText(usage.nanoCpus)} of ${total.nanoCpus / 1e9}`;
   return `${state} Reserved: ${cpus}, ${bytesText(usage.memoryBytes)} of ${bytesText(total.memoryBytes)}.`;
@@ -168,7 +169,10 @@ function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
 }
 
 /** Why the node does not take pending tasks: one finding for each service. */
-async function turnedAway(context: ExplainContext, node: Node): Promise<readonly Finding[]> {
+async function explainRejectedTasks(
+  context: ExplainContext,
+  node: Node,
+): Promise<readonly Finding[]> {
   const { view } = context;
   const samples = new Map<string, Task>();
   for (const task of view.listBy("task", "state", "pending")) {
@@ -179,7 +183,11 @@ async function turnedAway(context: ExplainContext, node: Node): Promise<readonly
   }
   const findings: Finding[] = [];
   for (const task of samples.values()) {
-    const obstacles = createTrial(context, task, view.get("service", task.serviceId))(node);
+    const obstacles = createFeasibilityCheck(
+      context,
+      task,
+      view.get("service", task.serviceId),
+    )(node);
     await context.pause();
     if (obstacles.length === 0) continue;
     findings.push(

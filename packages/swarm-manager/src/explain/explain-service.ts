@@ -2,19 +2,19 @@ import type { Service, Task, View } from "@waggle/swarm-state";
 import { ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
 import { serviceView } from "../control/service-view.ts";
 import { isResult, keyInService, readReplica, replicaOf } from "../planner/replicas.ts";
-import { isTaskDirty } from "../planner/task-dirt.ts";
-import { hostPortsOf } from "../planner/task-facts.ts";
+import { isTaskDirty } from "../planner/dirty-tasks.ts";
+import { hostPortsOf } from "../planner/task-predicates.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
-import { counted, namedTask } from "../rules/words.ts";
+import { pluralize, namedTask } from "../rules/format.ts";
 import { howToScaleUp } from "./advice.ts";
 import { lostArtifacts, readsNodeKeys } from "./artifacts.ts";
 import { closedPorts } from "./conditions.ts";
 import { explainClusters } from "./clusters.ts";
-import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
+import { type ExplainContext, info, problem, ranked, type LazyFinding } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { explainOneOffs } from "./one-offs.ts";
-import { createTrial, TurnedAway } from "./placement.ts";
+import { createFeasibilityCheck, RejectedNodes } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
 import { standbysOfServices } from "./standby.ts";
 import { topicsOf } from "./task-findings.ts";
@@ -22,13 +22,13 @@ import { explainUpdate, type UpdateCounts } from "./update.ts";
 
 /** Tasks that share a finding. */
 interface Group {
-  readonly topic: Topic;
+  readonly topic: LazyFinding;
   readonly first: Task[];
   count: number;
 }
 
 /** A summary of a service's current tasks. */
-interface Survey extends UpdateCounts {
+interface ServiceTaskScan extends UpdateCounts {
   readonly groups: readonly Group[];
   /** Nodes on which the service has a current task. */
   readonly nodeIds: ReadonlySet<string>;
@@ -52,9 +52,9 @@ export async function findingsOfService(
 ): Promise<Finding[]> {
   const { view } = context;
   const { name, mode } = service.spec;
-  const survey = await surveyTasks(context, service);
+  const scan = await scanTasks(context, service);
   const findings = [
-    ...explainUpdate(context, service, survey),
+    ...explainUpdate(context, service, scan),
     ...(isScheduledJob(service) ? explainSchedule(view, service) : []),
     ...explainOneOffs(view, [
       service,
@@ -62,12 +62,12 @@ export async function findingsOfService(
     ]),
     ...lostArtifacts(view, service),
     ...(await closedPorts(context, service)),
-    ...readsNodeKeys(view, service, survey.nodeIds),
+    ...readsNodeKeys(view, service, scan.nodeIds),
   ];
-  for (const group of survey.groups) findings.push(await explainGroup(view, group));
+  for (const group of scan.groups) findings.push(await explainGroup(view, group));
   findings.push(...(await standbysOfServices(context, [service])));
   if (mode.type.startsWith("global") && !isBetweenRuns(service))
-    findings.push(...(await nodesWithoutTask(context, service, survey.nodeIds)));
+    findings.push(...(await nodesWithoutTask(context, service, scan.nodeIds)));
   if (mode.type === "replicated" && mode.replicas === 0) {
     const advice = [`Start a task: ${howToScaleUp(service.spec)}.`];
     findings.push(info("no-replicas", "It is scaled to 0.", { advice }));
@@ -79,8 +79,8 @@ function summaryOf(view: View, service: Service): string {
   if (isScheduledJob(service)) return scheduleSummary(service);
   const { runningTasks, desiredTasks, completedTasks } = serviceView(view, service);
   return service.jobStatus === undefined
-    ? `Running: ${runningTasks} of ${counted(desiredTasks, "task")}.`
-    : `Completed: ${counted(completedTasks, "task")}. Running: ${runningTasks}.`;
+    ? `Running: ${runningTasks} of ${pluralize(desiredTasks, "task")}.`
+    : `Completed: ${pluralize(completedTasks, "task")}. Running: ${runningTasks}.`;
 }
 
 /** Yields the live tasks of each replica, or the last one if it gets no other. With each comes the replica's history. */
@@ -100,7 +100,7 @@ async function* currentTasks(
   }
 }
 
-async function surveyTasks(context: ExplainContext, service: Service): Promise<Survey> {
+async function scanTasks(context: ExplainContext, service: Service): Promise<ServiceTaskScan> {
   const { view } = context;
   const groups = new Map<string, Group>();
   const nodeIds = new Set<string>();
@@ -130,7 +130,7 @@ async function explainGroup(view: View, { topic, first, count }: Group): Promise
   const finding = await topic.explain();
   if (finding.cause === "node-votes") return finding;
   const tasks = first.map((task) => namedTask(view, task));
-  const subject = `${tasks[0]?.name}${count > 1 ? ` and ${counted(count - 1, "other task")}` : ""}`;
+  const subject = `${tasks[0]?.name}${count > 1 ? ` and ${pluralize(count - 1, "other task")}` : ""}`;
   return {
     ...finding,
     text: `${subject}: ${finding.text}`,
@@ -146,8 +146,8 @@ export async function nodesWithoutTask(
 ): Promise<readonly Finding[]> {
   const { id: serviceId, spec } = service;
   const task = { serviceId, service: spec, slot: 0, spec: spec.task, hostPorts: hostPortsOf(spec) };
-  const tryOn = createTrial(context, task, service);
-  const turnedAway = new TurnedAway();
+  const tryOn = createFeasibilityCheck(context, task, service);
+  const turnedAway = new RejectedNodes();
   let count = 0;
   for (const node of context.view.list("node")) {
     const obstacles = withTask.has(node.id) ? [] : tryOn(node);
@@ -157,7 +157,7 @@ export async function nodesWithoutTask(
     await context.pause();
   }
   if (count === 0) return [];
-  const text = `It has no task on ${counted(count, "node")}.`;
+  const text = `It has no task on ${pluralize(count, "node")}.`;
   const finding = withTask.size === 0 ? problem : info;
   return [finding("node-without-task", text, turnedAway.describe(context))];
 }

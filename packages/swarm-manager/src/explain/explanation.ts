@@ -1,5 +1,5 @@
 import type { NodeSpec, ServiceSpec } from "@waggle/swarm-state";
-import type { NamedObject } from "../rules/words.ts";
+import type { NamedObject } from "../rules/format.ts";
 
 /** What a {@link Finding} is about. Later releases add codes. */
 export type FindingCause =

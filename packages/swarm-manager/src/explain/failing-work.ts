@@ -1,6 +1,6 @@
 import type { ControlContext } from "../control/method.ts";
 import type { FailingWork, WorkSelection } from "../loop/reconcilers.ts";
-import { counted } from "../rules/words.ts";
+import { pluralize } from "../rules/format.ts";
 import { problem, ranked } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 
@@ -18,7 +18,7 @@ export async function withFailingWork<T extends Pick<Explanation, "findings">>(
 
 export function failingWorkFinding({ work, message, count, atMs }: FailingWork): Finding {
   return problem("work-failing", `The leader cannot ${work}: ${message}`, {
-    details: [`${counted(count, "attempt")} in a row failed. The leader tries again.`],
+    details: [`${pluralize(count, "attempt")} in a row failed. The leader tries again.`],
     advice: [
       "If this lasts, read the log of the leader. `swarm-node node ls` shows which node it is.",
     ],

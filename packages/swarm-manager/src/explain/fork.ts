@@ -1,5 +1,5 @@
 import type { Caller, StateFork } from "@waggle/swarm-state";
-import { createTurns } from "../clock.ts";
+import { createTimeSlicer } from "../clock.ts";
 import type { ControlContext } from "../control/method.ts";
 import { ControlError, controlErrorOf } from "../errors.ts";
 import { PREVIEW_MS_MAX } from "./limits.ts";
@@ -34,15 +34,15 @@ export async function withFork<T>(
     const message = "this manager is busy with other explanations and plans. Try again.";
     throw new ControlError("unavailable", message, { cause });
   }
-  const turns = clock && createTurns(clock);
+  const slicer = clock && createTimeSlicer(clock);
   const endMs = nowOf(context) + PREVIEW_MS_MAX;
   const isLate = (): boolean => nowOf(context) > endMs;
   try {
-    return await use({ ...context, fork, time, pause: () => turns?.pause(), isLate });
+    return await use({ ...context, fork, time, pause: () => slicer?.pause(), isLate });
   } catch (error) {
     throw controlErrorOf(error);
   } finally {
-    turns?.stop();
+    slicer?.stop();
     fork.close();
   }
 }

@@ -1,7 +1,7 @@
 import type { Task, View } from "@waggle/swarm-state";
 import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
-import { namedNode } from "../rules/words.ts";
+import { namedNode } from "../rules/format.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 

@@ -1,17 +1,17 @@
 import { type Annotations, NO_RESOURCES, type Node, portKey, type View } from "@waggle/swarm-state";
 import { createConstraintMatcher, parseConstraint } from "../planner/constraints.ts";
 import { freeUnits, unitsOf } from "../planner/generic-resources.ts";
-import { hindranceOn } from "../planner/hindrance.ts";
+import { blockingConditionOn } from "../planner/node-conditions.ts";
 import type { FilteredTask } from "../planner/node-filters.ts";
 import type { NodeFilter, UsedNode } from "../planner/node-usage.ts";
 import { nodeFor } from "../planner/placement.ts";
 import { networksOf } from "../planner/task-networks.ts";
-import { bytesText, counted, cpusText, nodeArgument, quoted } from "../rules/words.ts";
+import { bytesText, pluralize, cpusText, nodeArgument, quoted } from "../rules/format.ts";
 import { howToChange } from "./advice.ts";
 import { partOf } from "./conditions.ts";
 
 /** One reason why a node cannot run a task. */
-export interface Obstacle {
+export interface PlacementObstacle {
   /** A short phrase, the same for all nodes that have this obstacle. */
   readonly text: string;
   /** How to remove the obstacle on this node, as a sentence fragment. */
@@ -23,7 +23,7 @@ export interface Obstacle {
 }
 
 /** A task, and a node that it is tried on. */
-export interface Attempt {
+export interface PlacementAttempt {
   readonly view: View;
   readonly task: FilteredTask;
   readonly service: Annotations;
@@ -31,7 +31,10 @@ export interface Attempt {
 }
 
 /** Lists the reasons why a node fails a scheduler filter. */
-export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obstacle[] {
+export function obstaclesOf(
+  filter: NodeFilter,
+  attempt: PlacementAttempt,
+): readonly PlacementObstacle[] {
   const { task, usage } = attempt;
   switch (filter.name) {
     case "volume":
@@ -73,7 +76,7 @@ export function obstaclesOf(filter: NodeFilter, attempt: Attempt): readonly Obst
       const { maxReplicasPerNode: limit } = task.spec.placement;
       const command = `update --replicas-max-per-node ${limit + 1} ${attempt.service.name}`;
       const edit = `set \`deploy.placement.max_replicas_per_node: ${limit + 1}\``;
-      const text = `limit of ${counted(limit, "task")} per node reached`;
+      const text = `limit of ${pluralize(limit, "task")} per node reached`;
       return [{ text, remedy: `raise the limit (${howToChange(attempt.service, command, edit)})` }];
     }
     case "addresses": {
@@ -89,10 +92,10 @@ const NOT_READY = {
   unknown: "no session with a manager",
 } as const;
 
-function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
+function unavailable({ view, usage: { node } }: PlacementAttempt): PlacementObstacle[] {
   const name = nodeArgument(view, node.id);
   const { availability } = node.spec;
-  const found: Obstacle[] = [];
+  const found: PlacementObstacle[] = [];
   if (node.status.state !== "ready") {
     found.push({
       text: NOT_READY[node.status.state],
@@ -110,17 +113,17 @@ function unavailable({ view, usage: { node } }: Attempt): Obstacle[] {
 
 function volumeRemedy(
   { externalVolume }: NodeFilter,
-  { view, usage }: Attempt,
-): Omit<Obstacle, "text"> {
+  { view, usage }: PlacementAttempt,
+): Omit<PlacementObstacle, "text"> {
   if (externalVolume === undefined) return { remedy: "see `swarm-node volume ls`" };
   const restore = `swarm-node volume import ${externalVolume} FILE --node ${nodeArgument(view, usage.node.id)}`;
   const remedy = `restore an export (\`${restore}\`), or start empty (\`docker volume create ${externalVolume}\` there)`;
   return { remedy, externalVolume };
 }
 
-function hindered({ view, task, usage: { node } }: Attempt): Obstacle[] {
+function hindered({ view, task, usage: { node } }: PlacementAttempt): PlacementObstacle[] {
   const networkIds = networksOf(task.spec, view.get("service", task.serviceId));
-  const condition = hindranceOn(node, task.spec, networkIds);
+  const condition = blockingConditionOn(node, task.spec, networkIds);
   if (condition === undefined) return [];
   const remedy = `solve the problem (see \`swarm-node explain node ${nodeArgument(view, node.id)}\`)`;
   return [{ text: `problem with ${partOf(view, condition)}`, remedy }];
@@ -128,10 +131,10 @@ function hindered({ view, task, usage: { node } }: Attempt): Obstacle[] {
 
 type Show = (amount: number, round?: (value: number) => number) => string;
 
-function shortages({ task, usage }: Attempt): Obstacle[] {
+function shortages({ task, usage }: PlacementAttempt): PlacementObstacle[] {
   const { reservations } = task.spec;
   const total = usage.node.description?.resources ?? NO_RESOURCES;
-  const found: Obstacle[] = [];
+  const found: PlacementObstacle[] = [];
   const check = (wanted: number, all: number, used: number, show: Show) => {
     const free = Math.max(0, all - used);
     if (used + wanted <= all) return;
@@ -150,12 +153,15 @@ function shortages({ task, usage }: Attempt): Obstacle[] {
     const all = unitsOf(usage.node, kind);
     const used = all - freeUnits(usage.node, usage.generic, kind).count;
     // Another filter reports nodes that have too few units in all.
-    if (all >= count) check(count, all, used, (units) => `${counted(units, "unit")} of ${kind}`);
+    if (all >= count) check(count, all, used, (units) => `${pluralize(units, "unit")} of ${kind}`);
   }
   return found;
 }
 
-function unmetConstraint(constraint: string, { view, usage, service }: Attempt): Obstacle {
+function unmetConstraint(
+  constraint: string,
+  { view, usage, service }: PlacementAttempt,
+): PlacementObstacle {
   const text = `constraint ${constraint} not met`;
   const { key = "", operator, value = "" } = parseConstraint(constraint) ?? {};
   const label = /^node\.labels\.(.+)/i.exec(key)?.[1];
@@ -172,7 +178,10 @@ function unmetConstraint(constraint: string, { view, usage, service }: Attempt):
   return { text, remedy: `change its labels (\`${command}\`)` };
 }
 
-function wrongPlatform({ description }: Node, { task: { spec }, service }: Attempt): Obstacle {
+function wrongPlatform(
+  { description }: Node,
+  { task: { spec }, service }: PlacementAttempt,
+): PlacementObstacle {
   const show = ({ os = "", architecture = "" } = {}): string =>
     `${os || "any"}/${architecture || "any"}`;
   const own = show(description?.platform);
@@ -183,7 +192,7 @@ function wrongPlatform({ description }: Node, { task: { spec }, service }: Attem
   };
 }
 
-function portsInUse({ view, task, usage }: Attempt): Obstacle[] {
+function portsInUse({ view, task, usage }: PlacementAttempt): PlacementObstacle[] {
   return (task.hostPorts ?? [])
     .filter((port) => port.publishedPort !== 0 && usage.hostPorts.has(portKey(port)))
     .map((port) => {

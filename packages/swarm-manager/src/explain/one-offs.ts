@@ -1,6 +1,6 @@
 import type { Service, View } from "@waggle/swarm-state";
 import { isOneOff, ONE_OFF_LABEL } from "@waggle/swarm-state/internal";
-import { namedNode } from "../rules/words.ts";
+import { namedNode } from "../rules/format.ts";
 import { info } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 

@@ -1,9 +1,9 @@
 import type { Node, NodeOutage, View } from "@waggle/swarm-state";
 import { HOLD_MS } from "../liveness/limits.ts";
-import { paceOf } from "../liveness/pace.ts";
+import { releaseRateOf } from "../liveness/release-rate.ts";
 import { DOWN_MESSAGES } from "../planner/causes.ts";
-import { isHeld } from "../planner/task-facts.ts";
-import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/words.ts";
+import { isHeld } from "../planner/task-predicates.ts";
+import { durationText, namedNode, nodeArgument, nodeNames } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -42,16 +42,16 @@ function releaseText({ view, nowMs }: ExplainContext, sinceMs: number): string {
   const nodes = [...view.list("node")];
   const times = nodes.filter(isHeld).map(({ outage }) => outage?.atMs ?? sinceMs);
   const ahead = times.filter((atMs) => atMs < sinceMs).length;
-  const lastTurn = times.filter((atMs) => atMs <= sinceMs).length;
-  const fast = paceOf(times.length, nodes.length, false);
-  const slow = paceOf(times.length, nodes.length, true);
+  const lastPosition = times.filter((atMs) => atMs <= sinceMs).length;
+  const fast = releaseRateOf(times.length, nodes.length, false);
+  const slow = releaseRateOf(times.length, nodes.length, true);
   const firstMs = Math.max(
     0,
     sinceMs + HOLD_MS - nowMs,
     (ahead + 1 - fast.burst) * fast.intervalMs,
   );
   const lastMs = (holdMs: number, intervalMs: number): number =>
-    Math.max(0, sinceMs + holdMs - nowMs) + lastTurn * intervalMs;
+    Math.max(0, sinceMs + holdMs - nowMs) + lastPosition * intervalMs;
   const text = (ms: number): string => durationText(Math.ceil(ms / 1_000) * 1_000);
   const usual = text(lastMs(HOLD_MS, fast.intervalMs));
   const latest = text(lastMs(slow.holdMsMax, slow.intervalMs));

@@ -1,23 +1,23 @@
 import type { Node, Service, Task } from "@waggle/swarm-state";
-import { AddressBook } from "../planner/address-book.ts";
+import { AddressAllocator } from "../planner/address-allocator.ts";
 import { createNodeFilters, type FilteredTask } from "../planner/node-filters.ts";
 import { countTask, emptyUsage, type NodeFilter, type UsedNode } from "../planner/node-usage.ts";
-import { isLive } from "../planner/task-facts.ts";
+import { isLive } from "../planner/task-predicates.ts";
 import { networksOf } from "../planner/task-networks.ts";
-import { counted, namedNode, nodeNames } from "../rules/words.ts";
+import { pluralize, namedNode, nodeNames } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OBSTACLES_MAX } from "./limits.ts";
-import { type Obstacle, obstaclesOf } from "./obstacles.ts";
+import { type PlacementObstacle, obstaclesOf } from "./obstacles.ts";
 import { waitsForVolume } from "./volumes.ts";
 
 /** Returns a function that tries the scheduler's filters on a node. Its result is empty if the task fits there. */
-export function createTrial(
+export function createFeasibilityCheck(
   { view, nowMs }: ExplainContext,
   task: FilteredTask,
   service: Service | undefined,
-): (node: Node) => readonly Obstacle[] {
-  const book = new AddressBook(view, nowMs);
+): (node: Node) => readonly PlacementObstacle[] {
+  const book = new AddressAllocator(view, nowMs);
   const filters = createNodeFilters(task, service, book);
   const networkIds = networksOf(task.spec, service);
   const named = service?.spec ?? { name: task.serviceId, labels: {} };
@@ -46,10 +46,10 @@ function dependsOnLoad({
 }
 
 /** Nodes that cannot run a task, by their first obstacle. */
-export class TurnedAway {
+export class RejectedNodes {
   readonly #groups = new Map<string, { readonly nodeIds: string[]; closest: Candidate }>();
 
-  add(nodeId: string, obstacles: readonly Obstacle[]): void {
+  add(nodeId: string, obstacles: readonly PlacementObstacle[]): void {
     const key = obstacles[0]?.text ?? "";
     const candidate = { nodeId, obstacles };
     const group = this.#groups.get(key) ?? { nodeIds: [], closest: candidate };
@@ -68,7 +68,7 @@ export class TurnedAway {
     return {
       details: groups.map(
         ([text, { nodeIds }]) =>
-          `${counted(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}): ${text}`,
+          `${pluralize(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}): ${text}`,
       ),
       advice: closest.map(({ nodeId, obstacles }) => {
         const remedies = new Set(obstacles.map(({ remedy }) => remedy));
@@ -81,7 +81,7 @@ export class TurnedAway {
 
 interface Candidate {
   readonly nodeId: string;
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly PlacementObstacle[];
 }
 
 /** Scores how far a node is from fitting: mainly the number of obstacles. */
@@ -92,11 +92,11 @@ function distanceOf({ obstacles }: Candidate): number {
 /** Why a task has no node. It is computed from the current state, with the filters of the scheduler. */
 export async function explainPending(context: ExplainContext, task: Task): Promise<Finding> {
   const { view } = context;
-  const tryOn = createTrial(context, task, view.get("service", task.serviceId));
+  const tryOn = createFeasibilityCheck(context, task, view.get("service", task.serviceId));
   const waiting = waitsForVolume(context, task, tryOn);
   if (waiting !== undefined) return waiting;
   const own = view.get("node", task.nodeId);
-  const turnedAway = new TurnedAway();
+  const turnedAway = new RejectedNodes();
   for (const node of own === undefined ? view.list("node") : [own]) {
     const obstacles = tryOn(node);
     if (obstacles.length === 0)

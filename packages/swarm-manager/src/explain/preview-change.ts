@@ -11,12 +11,12 @@ import { writeNodeSpec } from "../control/methods/node.ts";
 import { validSpec, writeNewService, writeServiceUpdate } from "../control/methods/service.ts";
 import { chunksOf } from "../internal/chunks.ts";
 import { isResult } from "../planner/replicas.ts";
-import { isActive, isLive, isUnassigned, wasAssigned } from "../planner/task-facts.ts";
+import { isActive, isLive, isUnassigned, wasAssigned } from "../planner/task-predicates.ts";
 import { phaseOf } from "../planner/updater/update-progress.ts";
 import { requireObject } from "../require.ts";
 import { isBetweenRuns } from "../rules/schedules/runs.ts";
-import { validateTimes } from "../rules/schedules/times.ts";
-import { counted, durationText, namedNode, namedTask, serviceOf } from "../rules/words.ts";
+import { validateTimes } from "../rules/schedules/occurrences.ts";
+import { pluralize, durationText, namedNode, namedTask, serviceOf } from "../rules/format.ts";
 import { clustersOfNode } from "./clusters.ts";
 import type { ExplainContext } from "./context.ts";
 import { nodesWithoutTask } from "./explain-service.ts";
@@ -29,7 +29,7 @@ import type {
 } from "./explanation.ts";
 import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
-import { pointsOfNode } from "./points.ts";
+import { pointsOfNode } from "./recovery-points.ts";
 import { Simulation, type SimulationOptions } from "./simulation.ts";
 import { standbysOfNode } from "./standby.ts";
 import { wouldLeaveData } from "./volumes.ts";
@@ -41,7 +41,7 @@ type PreviewOptions = SimulationOptions &
   };
 
 /** The tasks that a change affects, as they are after it. */
-interface Outcome {
+interface AffectedTasks {
   readonly started: Task[];
   readonly stopped: Task[];
   readonly pending: Task[];
@@ -107,7 +107,7 @@ export async function previewChange(
       })),
       ...(await wouldLeaveData(context, outcome.started)),
       ...(isComplete ? await explainNoTask(context, view.get("service", serviceId)) : []),
-      ...(await explainMisfits(context, outcome.pending)),
+      ...(await explainUnschedulable(context, outcome.pending)),
     ].slice(0, FINDINGS_MAX),
     notes: isComplete
       ? [
@@ -161,8 +161,8 @@ function write(
 async function compare(
   { view, pause }: ExplainContext,
   before: ReadonlyMap<string, Task | undefined>,
-): Promise<Outcome> {
-  const outcome: Outcome = { started: [], stopped: [], pending: [] };
+): Promise<AffectedTasks> {
+  const outcome: AffectedTasks = { started: [], stopped: [], pending: [] };
   for (const [id, old] of before) {
     await pause();
     const task = view.get("task", id);
@@ -202,7 +202,7 @@ function reasonToStop({ desiredState, stopCause }: Task): string {
   return desiredState === "remove" ? "scaled down" : (stopCause?.replace("-", " ") ?? "");
 }
 
-export async function explainMisfits(
+export async function explainUnschedulable(
   context: ExplainContext,
   pending: readonly Task[],
 ): Promise<readonly Finding[]> {
@@ -217,7 +217,7 @@ export async function explainMisfits(
   for (const { sample, count } of [...byService.values()].slice(0, FINDINGS_MAX)) {
     const finding = await explainPending(context, sample);
     const reason = finding.cause === "waits-for-volume" ? ` ${finding.text}` : "";
-    const text = `${counted(count, "task")} of ${sample.service.name} would stay pending.${reason}`;
+    const text = `${pluralize(count, "task")} of ${sample.service.name} would stay pending.${reason}`;
     findings.push({ ...finding, text, atMs: undefined });
   }
   return findings;
@@ -238,13 +238,13 @@ export async function explainNoTask(
   return findings.map((finding) => ({ ...finding, text }));
 }
 
-function summaryOf({ started, stopped, pending }: Outcome): string {
+function summaryOf({ started, stopped, pending }: AffectedTasks): string {
   if (started.length + stopped.length + pending.length === 0) return "No task would start or stop.";
-  const misfits = pending.length === 0 ? "" : `, ${pending.length} would not fit`;
-  return `${counted(started.length, "task")} would start, ${stopped.length} would stop${misfits}.`;
+  const unschedulable = pending.length === 0 ? "" : `, ${pending.length} would not fit`;
+  return `${pluralize(started.length, "task")} would start, ${stopped.length} would stop${unschedulable}.`;
 }
 
-function notesOf(service: Service | undefined, outcome: Outcome, passedMs: number): string[] {
+function notesOf(service: Service | undefined, outcome: AffectedTasks, passedMs: number): string[] {
   if (service?.schedule !== undefined) return ["The job waits for the next time of its schedule."];
   if (service?.jobStatus !== undefined)
     return service.spec.mode.type === "replicated-job"

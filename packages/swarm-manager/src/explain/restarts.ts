@@ -3,8 +3,8 @@ import type { RestartLoop, Task, View } from "@waggle/swarm-state";
 import { wasInterrupted } from "@waggle/swarm-state/internal";
 import { isAtFault } from "../planner/restart-policy.ts";
 import { SUSPICIOUS_INTERRUPTIONS } from "../rules/limits.ts";
-import { durationText, errorText, namedNode, namedTask } from "../rules/words.ts";
-import { type ExplainContext, info, problem, type Topic } from "./context.ts";
+import { durationText, errorText, namedNode, namedTask } from "../rules/format.ts";
+import { type ExplainContext, info, problem, type LazyFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OUTPUT_BEFORE_FAILURE_MS, RECENT_RESTART_MS } from "./limits.ts";
 
@@ -13,9 +13,9 @@ export function restartTopics(
   context: ExplainContext,
   task: Task,
   history: readonly Task[],
-): Topic[] {
+): LazyFinding[] {
   const before = history[history.indexOf(task) - 1];
-  const topic = (key: string, explain: () => Finding): Topic[] => [
+  const topic = (key: string, explain: () => Finding): LazyFinding[] => [
     { key, explain: () => withFirstFailure(context, explain(), task, task.restartLoop) },
   ];
   if (before === undefined)

@@ -2,7 +2,7 @@ import { type JobRun, SCHEDULE_LABEL, type SkippedTimes, type View } from "@wagg
 import { followsCompose, isScaledToZero } from "@waggle/swarm-state/internal";
 import { labelOf } from "../rules/schedules/labels.ts";
 import { type ScheduledJob, SKIP_REASONS } from "../rules/schedules/runs.ts";
-import { durationText, namedTask } from "../rules/words.ts";
+import { durationText, namedTask } from "../rules/format.ts";
 import { howToScaleUp } from "./advice.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";

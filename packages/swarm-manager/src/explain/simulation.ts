@@ -5,7 +5,7 @@ import { writePlan } from "../loop/plan-writer.ts";
 import { PlannerQueue } from "../loop/planner-queue.ts";
 import { createOrchestrator } from "../planner/orchestrator/orchestrator.ts";
 import { createScheduler } from "../planner/scheduler/scheduler.ts";
-import { mayStillRun } from "../planner/task-facts.ts";
+import { mayStillRun } from "../planner/task-predicates.ts";
 import { createUpdater } from "../planner/updater/updater.ts";
 import type { ForkWork } from "./fork.ts";
 import { SIMULATED_TASKS_MAX } from "./limits.ts";
@@ -84,12 +84,12 @@ export class Simulation {
       if (object.kind === "task" && !this.#before.has(object.id))
         this.#before.set(object.id, view.get("task", object.id));
     const dropped = await writePlan({ update: (write) => this.#update(write) }, plan.changes);
-    queue.lookAgainAt(time.nowMs, dropped);
+    queue.recheckAt(time.nowMs, dropped);
   }
 
   async #runAgents(): Promise<void> {
     for (const ids of chunksOf([...this.#forAgents], CHANGES_PER_TRANSACTION_MAX))
-      await this.#update((tx) => ids.forEach((id) => obey(tx, id)));
+      await this.#update((tx) => ids.forEach((id) => simulateAgent(tx, id)));
     this.#forAgents.clear();
   }
 
@@ -100,7 +100,7 @@ export class Simulation {
 }
 
 /** Brings a task to its desired state, as its agent would. */
-function obey(tx: Transaction, id: string): void {
+function simulateAgent(tx: Transaction, id: string): void {
   const task = tx.get("task", id);
   if (task === undefined || !mayStillRun(tx, task)) return;
   const state = task.desiredState === "remove" ? "shutdown" : task.desiredState;

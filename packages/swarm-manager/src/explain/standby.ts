@@ -4,11 +4,11 @@ import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
-import { counted, durationText, firstFew, namedNode } from "../rules/words.ts";
+import { pluralize, durationText, firstFew, namedNode } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { pointsOfVolumes } from "./points.ts";
+import { pointsOfVolumes } from "./recovery-points.ts";
 
 /** The standby copies of the volumes that these services mount. */
 export async function standbysOfServices(
@@ -86,7 +86,7 @@ function findingOf(
     settings ? `wanted: at most ${durationText(settings.everyMs)} old` : "no new copies are made",
     ...(copy ? [`the last pause took ${Math.round(copy.pauseMs)} ms`] : []),
     ...(points
-      ? [`${counted(points.count, "point")} in time since ${exactTimeText(points.oldestAtMs)}`]
+      ? [`${pluralize(points.count, "point")} in time since ${exactTimeText(points.oldestAtMs)}`]
       : []),
   ];
   const related = [copy?.nodeId ?? "", nodeId].map((id) => namedNode(view, id));

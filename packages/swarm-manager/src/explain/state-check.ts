@@ -1,6 +1,6 @@
 import type { View } from "@waggle/swarm-state";
 import type { ManagerView } from "../control/api.ts";
-import { namedNode, nodeArgument } from "../rules/words.ts";
+import { namedNode, nodeArgument } from "../rules/format.ts";
 import { problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
@@ -16,14 +16,14 @@ export function stateFindings(view: View, manager: ManagerView | undefined): Fin
   ];
   if (hasMajority) {
     const text = `The swarm's state on ${names} differs from that on most managers.`;
-    const cures = nodeIds.map((id) => cureOf(nodeArgument(view, id))).join("; then ");
+    const cures = nodeIds.map((id) => repairAdvice(nodeArgument(view, id))).join("; then ");
     const advice = [`Replace the wrong state. On another manager, ${cures}.`];
     return [problem("state-differs", text, { details, advice, related })];
   }
   const text = `The swarm's state differs between ${names}, and no majority of the managers shows which is right.`;
   const advice = [
     "If a manager is down or has an earlier release, start or update it. Its state may decide.",
-    `Compare the answers of these managers. For each wrong one, ${cureOf("NODE")}.`,
+    `Compare the answers of these managers. For each wrong one, ${repairAdvice("NODE")}.`,
   ];
   return [problem("state-differs", text, { details, advice, related })];
 }
@@ -35,7 +35,7 @@ export function agreementOf(manager: ManagerView | undefined): string[] {
 }
 
 /** Advice on repairing a diverged manager. A demoted manager deletes its log, and a promoted one gets the leader's. */
-function cureOf(name: string): string {
+function repairAdvice(name: string): string {
   const setRole = (role: string): string => `\`swarm-node node update --role ${role} ${name}\``;
   return `run ${setRole("worker")}, wait until \`swarm-node node ls\` shows no manager status for it, and run ${setRole("manager")}`;
 }

@@ -7,24 +7,24 @@ import {
   taskReasonOf,
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
-import { impairmentOf } from "../planner/hindrance.ts";
+import { impairmentOf } from "../planner/node-conditions.ts";
 import { byAge, isResult } from "../planner/replicas.ts";
 import { restartLoopAfter } from "../planner/restart-loop.ts";
 import { endedByItself, isFinished } from "../planner/restart-policy.ts";
-import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-facts.ts";
+import { isHeld, isLive, isStopping, isUnassigned } from "../planner/task-predicates.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
 import {
-  counted,
+  pluralize,
   durationText,
   errorText,
   namedNode,
   namedTask,
   nodeArgument,
   stopText,
-} from "../rules/words.ts";
+} from "../rules/format.ts";
 import { howToChange, howToRunAgain } from "./advice.ts";
 import { impairedFinding } from "./conditions.ts";
-import { type ExplainContext, info, problem, ranked, type Topic } from "./context.ts";
+import { type ExplainContext, info, problem, ranked, type LazyFinding } from "./context.ts";
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
@@ -35,10 +35,15 @@ import { restartTopics, withFirstFailure } from "./restarts.ts";
 import { volumeTopics } from "./volumes.ts";
 
 /** Lists the findings for a task. `history` has the tasks of its replica, oldest first. */
-export function topicsOf(context: ExplainContext, task: Task, history: readonly Task[]): Topic[] {
+export function topicsOf(
+  context: ExplainContext,
+  task: Task,
+  history: readonly Task[],
+): LazyFinding[] {
   const { view } = context;
-  const topics: Topic[] = [];
-  const add = (key: string, explain: Topic["explain"]): void => void topics.push({ key, explain });
+  const topics: LazyFinding[] = [];
+  const add = (key: string, explain: LazyFinding["explain"]): void =>
+    void topics.push({ key, explain });
   const { state } = task.status;
   const node = view.get("node", task.nodeId);
   const isFinal = !isLive(task) && task === history.at(-1) && isGivenUp(view, task, history);
@@ -272,7 +277,7 @@ function notRestarted(task: Task): Finding {
     return (isSuccess ? info : problem)("not-restarted", text, { advice });
   }
   const within = windowMs > 0 ? ` within ${durationText(windowMs)}` : "";
-  const text = `It is not restarted, because it has reached its limit of ${counted(maxAttempts, "restart")}${within}.`;
+  const text = `It is not restarted, because it has reached its limit of ${pluralize(maxAttempts, "restart")}${within}.`;
   const edit = "change `restart` or `deploy.restart_policy`";
   advice.push(`Remove the limit: ${update("--restart-max-attempts 0", edit)}.`);
   return problem("not-restarted", text, { advice });
@@ -280,7 +285,7 @@ function notRestarted(task: Task): Finding {
 
 function restartedByNode(view: View, task: Task, restarts: LocalRestarts): Finding {
   const node = namedNode(view, task.nodeId);
-  const text = `Node ${node.name} restarted it ${counted(restarts.count, "time")}, while it could reach no manager.`;
+  const text = `Node ${node.name} restarted it ${pluralize(restarts.count, "time")}, while it could reach no manager.`;
   const outcome = restarts.error.slice(0, SHOWN_ERROR_CHARS_MAX) || "exit code 0";
   return info("restarted-by-node", text, {
     details: [`before the last restart: ${outcome}`],

@@ -2,7 +2,7 @@ import { type Service, STACK_LABEL, type UpdateFailure, type View } from "@waggl
 import { prepareRollback } from "../planner/updater/rollback.ts";
 import { updateConfigOf } from "../planner/updater/update-progress.ts";
 import { findStack, lastGoodOf } from "../rules/stack-members.ts";
-import { counted, durationText, namedNode, namedTask } from "../rules/words.ts";
+import { pluralize, durationText, namedNode, namedTask } from "../rules/format.ts";
 import { howToChange } from "./advice.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
@@ -40,7 +40,7 @@ export function explainUpdate(
       details.push(`it cannot be rolled back: ${previous.obstacle}`);
     else if (!isRollback) advice.push(`Go back: \`swarm-node service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
-    const ways = waysOfStack(view, service) ?? advice;
+    const ways = stackAdvice(view, service) ?? advice;
     return [problem("update-paused", text, { ...parts, details, advice: ways })];
   }
   if (isRollback && failure !== undefined) {
@@ -52,7 +52,7 @@ export function explainUpdate(
     const pace =
       counts.outdated + counts.paused === 0
         ? `it ends when all new tasks have run for ${durationText(monitorMs)}`
-        : `it replaces ${parallelism === 0 ? "all tasks" : counted(parallelism, "task")} at a time (${order}), and continues ${durationText(delayMs)} after they run`;
+        : `it replaces ${parallelism === 0 ? "all tasks" : pluralize(parallelism, "task")} at a time (${order}), and continues ${durationText(delayMs)} after they run`;
     const parts = { details: [...progressOf(counts), pace], atMs: status.startedAtMs };
     findings.push(info("updating", `The ${what} is in progress.`, parts));
   }
@@ -60,7 +60,7 @@ export function explainUpdate(
 }
 
 /** Advice for a service of a stack. A change of a single service would last only until the next deployment of its stack. */
-function waysOfStack(view: View, { spec }: Service): string[] | undefined {
+function stackAdvice(view: View, { spec }: Service): string[] | undefined {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "failed") return undefined;
   const back = `Go back: \`swarm-node stack rollback ${stack.name}\`.`;
@@ -69,8 +69,8 @@ function waysOfStack(view: View, { spec }: Service): string[] | undefined {
 }
 
 function progressOf({ updated, outdated, paused }: UpdateCounts): string[] {
-  const progress = `up to date: ${updated} of ${counted(updated + outdated + paused, "task")}`;
-  const waiting = `it waits for ${counted(paused, "paused node")} to become active`;
+  const progress = `up to date: ${updated} of ${pluralize(updated + outdated + paused, "task")}`;
+  const waiting = `it waits for ${pluralize(paused, "paused node")} to become active`;
   return paused === 0 ? [progress] : [progress, waiting];
 }
 

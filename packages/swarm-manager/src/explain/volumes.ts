@@ -2,19 +2,19 @@ import { PIN_VOLUMES_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Node, Task, View, Volume, VolumeMove } from "@waggle/swarm-state";
 import { localVolumesOf, pathOfPin } from "@waggle/swarm-state/internal";
 import { byAge } from "../planner/replicas.ts";
-import { isLive, wasAssigned } from "../planner/task-facts.ts";
-import { rivalCopies } from "../planner/volumes/copies.ts";
-import { doubtOf, placeText } from "../planner/volumes/filters.ts";
+import { isLive, wasAssigned } from "../planner/task-predicates.ts";
+import { conflictingCopies } from "../planner/volumes/copies.ts";
+import { blockedReasonOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { leftCopiesOf } from "../planner/volumes/released.ts";
-import { isInDoubt, surveyLines } from "../rules/newer-copies.ts";
-import { failoverAdvice, howToUnite, placeOf, waysOut } from "../rules/volume-advice.ts";
-import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rules/words.ts";
+import { isPinUnconfirmed, copyScanLines } from "../rules/newer-copies.ts";
+import { failoverAdvice, howToColocate, placeOf, recoveryOptions } from "../rules/volume-advice.ts";
+import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rules/format.ts";
 import { howToChange, howToRunAgain, isOfStack } from "./advice.ts";
-import { type ExplainContext, info, problem, type Topic } from "./context.ts";
+import { type ExplainContext, info, problem, type LazyFinding } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import type { Obstacle } from "./obstacles.ts";
+import type { PlacementObstacle } from "./obstacles.ts";
 
 const UNPIN_ADVICE = `If the service can do without these files, deploy it with \`${PIN_VOLUMES_LABEL}: "false"\` in \`deploy.labels\`.`;
 
@@ -22,19 +22,23 @@ const UNPIN_ADVICE = `If the service can do without these files, deploy it with 
 export function waitsForVolume(
   { view, nowMs }: ExplainContext,
   task: Task,
-  tryOn: (node: Node) => readonly Obstacle[],
+  tryOn: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
   for (const { name, move } of volumes)
     if (move !== undefined && move.isEarly !== true) return moving(view, name, move);
   for (const volume of volumes) {
-    const doubt = doubtOf(volume);
-    if (doubt === undefined) continue;
-    return problem("waits-for-volume", `It waits, because volume ${volume.name} ${doubt}.`, {
-      details: doubtDetails(view, volume),
-      advice: waysOut(view, volume),
-      atMs: task.createdAtMs,
-    });
+    const blockedReason = blockedReasonOf(volume);
+    if (blockedReason === undefined) continue;
+    return problem(
+      "waits-for-volume",
+      `It waits, because volume ${volume.name} ${blockedReason}.`,
+      {
+        details: unconfirmedPinDetails(view, volume),
+        advice: recoveryOptions(view, volume),
+        atMs: task.createdAtMs,
+      },
+    );
   }
   const [first] = volumes;
   if (first === undefined)
@@ -49,7 +53,7 @@ export function waitsForVolume(
   );
   const text = `It waits for ${places.join(", and for ")}.`;
   if (node !== undefined && volumes.some(({ nodeId }) => nodeId !== node.id))
-    return problem("waits-for-volume", text, { ...parts, advice: [howToUnite(view, volumes)] });
+    return problem("waits-for-volume", text, { ...parts, advice: [howToColocate(view, volumes)] });
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
   // A missing external volume cannot be moved, and a release does not create it.
@@ -57,7 +61,9 @@ export function waitsForVolume(
   const advice = new Set([
     ...volumes.flatMap((volume) => failoverAdvice(view, volume, nowMs)),
     ...(node === undefined ? [] : [`For ${name}: ${remedies.join("; and ")}.`]),
-    ...volumes.flatMap((volume) => (missing.has(volume.name) ? [] : waysOut(view, volume, nowMs))),
+    ...volumes.flatMap((volume) =>
+      missing.has(volume.name) ? [] : recoveryOptions(view, volume, nowMs),
+    ),
     ...(volumes.every(({ replica }) => replica !== undefined) ? [UNPIN_ADVICE] : []),
   ]);
   return problem("waits-for-volume", text, {
@@ -70,16 +76,16 @@ export function waitsForVolume(
   });
 }
 
-function doubtDetails(view: View, volume: Volume): string[] {
+function unconfirmedPinDetails(view: View, volume: Volume): string[] {
   const failure = volume.failure === undefined ? [] : [`the last move failed: ${volume.failure}`];
-  return [...surveyLines(view, volume), ...failure];
+  return [...copyScanLines(view, volume), ...failure];
 }
 
 /** Explains why the task of a released volume waits: it could run only on nodes with an older copy. */
 function besideOlderCopy(
   view: View,
   task: Task,
-  tryOn: (node: Node) => readonly Obstacle[],
+  tryOn: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
@@ -99,7 +105,9 @@ function besideOlderCopy(
 function withSeveralCopies(view: View, task: Task): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
-    const nodeIds = rivalCopies(pins.homeOf(name).copies, task.spec)?.map(({ node }) => node.id);
+    const nodeIds = conflictingCopies(pins.homeOf(name).copies, task.spec)?.map(
+      ({ node }) => node.id,
+    );
     if (nodeIds === undefined) continue;
     const text = `It waits because volume ${name} has several copies: on ${nodeNames(view, nodeIds)}.`;
     return problem("waits-for-volume", text, {
@@ -124,14 +132,14 @@ function moving(view: View, name: string, move: VolumeMove): Finding {
 }
 
 /** Where the data of a live task are, and whether it stays with them. `history` has the tasks of its replica, oldest first. */
-export function volumeTopics(view: View, task: Task, history: readonly Task[]): Topic[] {
+export function volumeTopics(view: View, task: Task, history: readonly Task[]): LazyFinding[] {
   if (!isLive(task) || !wasAssigned(task)) return [];
   const pinned = pinnedVolumesOf(view, task);
   const paths = pinned.map(({ name }) => name).filter((name) => pathOfPin(name) !== undefined);
-  return [...localVolumesOf(task), ...paths].map((name): Topic => {
+  return [...localVolumesOf(task), ...paths].map((name): LazyFinding => {
     const volume = pinned.find((each) => each.name === name);
-    if (volume?.nodeId === task.nodeId && isInDoubt(volume))
-      return { key: `in-doubt/${name}`, explain: () => runsInDoubt(view, volume) };
+    if (volume?.nodeId === task.nodeId && isPinUnconfirmed(volume))
+      return { key: `in-doubt/${name}`, explain: () => runsWithUnconfirmedPin(view, volume) };
     if (volume?.nodeId === task.nodeId)
       return { key: `pinned/${name}`, explain: () => pinnedHere(view, task, volume) };
     const left = volume?.nodeId ?? nodeLeftBy(task, history, name);
@@ -141,11 +149,11 @@ export function volumeTopics(view: View, task: Task, history: readonly Task[]): 
   });
 }
 
-function runsInDoubt(view: View, volume: Volume): Finding {
+function runsWithUnconfirmedPin(view: View, volume: Volume): Finding {
   const text = `Since the swarm was recovered, volume ${volume.name} may have newer data on another node. No new task starts with it, and it gets no standby copy or backup.`;
   return problem("waits-for-volume", text, {
-    details: doubtDetails(view, volume),
-    advice: waysOut(view, volume),
+    details: unconfirmedPinDetails(view, volume),
+    advice: recoveryOptions(view, volume),
   });
 }
 
@@ -259,7 +267,7 @@ export function volumesOfNode({ view, nowMs }: ExplainContext, node: Node): read
     const text = `${subjectOf(volume.name)} is pinned to it, so tasks with that volume run nowhere else.`;
     findings.push(
       isAway
-        ? problem("volume-pinned", text, { advice: waysOut(view, volume, nowMs) })
+        ? problem("volume-pinned", text, { advice: recoveryOptions(view, volume, nowMs) })
         : info("volume-pinned", text),
     );
   }

@@ -3,7 +3,7 @@ import { type ReadMethods, since, type WriteMethods } from "../control/method.ts
 import type { LeaderReconciler } from "../loop/reconcilers.ts";
 import type { AlertReads, AlertWrites } from "./alerts/api.ts";
 import { alertReads, alertWrites } from "./alerts/methods.ts";
-import type { LeaderFacts } from "./alerts/problems.ts";
+import type { AlertContext } from "./alerts/problems.ts";
 import { createAlertReconciler } from "./alerts/reconciler.ts";
 import type { ArtifactWrites } from "./artifacts/api.ts";
 import { artifactWrites } from "./artifacts/methods.ts";
@@ -113,7 +113,7 @@ export const FEATURE_WRITES: WriteMethods<FeatureWrites> = merged(
 );
 
 /** Creates the reconcilers of all features, for one leadership. */
-export function createFeatureReconcilers(context: LeaderFacts): LeaderReconciler[] {
+export function createFeatureReconcilers(context: AlertContext): LeaderReconciler[] {
   return FEATURES.flatMap(({ reconciler }) => reconciler?.(context) ?? []);
 }
 

@@ -40,11 +40,11 @@ export interface NodeFacts {
  * then.
  * @sealed
  */
-export type Verdict =
+export type LivenessDecision =
   | { readonly type: "keep"; readonly wakeAtMs: number | undefined }
   | { readonly type: "down"; readonly message: string; readonly isRestart?: true };
 
-const KEEP: Verdict = { type: "keep", wakeAtMs: undefined };
+const KEEP: LivenessDecision = { type: "keep", wakeAtMs: undefined };
 
 /**
  * Decides whether a node is down. A pure function. Two sources count: the node's session with a manager, and gossip. If
@@ -56,7 +56,7 @@ export function decideNodeLiveness(
   facts: NodeFacts,
   nowMs: number,
   options: LivenessOptions,
-): Verdict {
+): LivenessDecision {
   // A node that is down, or that never connected, changes its state only by opening a session.
   if (facts.state === "down" || !facts.described) return KEEP;
   if (facts.sessionOpen && facts.sessionSilentMs === 0) return KEEP;
@@ -82,7 +82,11 @@ export function seemsFailed(facts: NodeFacts): boolean {
   return !facts.sessionOpen || isGossipNewerThanSession(facts);
 }
 
-function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
+function decideBySources(
+  facts: NodeFacts,
+  nowMs: number,
+  options: LivenessOptions,
+): LivenessDecision {
   const { gossip, heardAtMs = -Infinity } = facts;
   if (facts.sessionOpen) return decideWithSession(facts, nowMs, options);
   const verdict = decideWithoutSession(facts, nowMs, options);
@@ -90,7 +94,11 @@ function decideBySources(facts: NodeFacts, nowMs: number, options: LivenessOptio
   return downAt(heardAtMs + silenceMsOf(options), nowMs, verdict.message);
 }
 
-function decideWithSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
+function decideWithSession(
+  facts: NodeFacts,
+  nowMs: number,
+  options: LivenessOptions,
+): LivenessDecision {
   const { gossip, sessionSilentMs } = facts;
   const silenceMs = silenceMsOf(options);
   if (gossip === "alive")
@@ -116,7 +124,11 @@ function onlyGossipMs({ adoptionGraceMs, sessionAbsenceMs }: LivenessOptions): n
   return Math.max(2 * adoptionGraceMs, sessionAbsenceMs);
 }
 
-function decideWithoutSession(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
+function decideWithoutSession(
+  facts: NodeFacts,
+  nowMs: number,
+  options: LivenessOptions,
+): LivenessDecision {
   if (isGoneInGossip(facts)) return decideDeadInGossip(facts, nowMs, options);
   const { gossip, sessionLostAtMs, leadingSinceMs } = facts;
   if (sessionLostAtMs === undefined) {
@@ -140,7 +152,11 @@ function isGossipNewerThanSession(facts: NodeFacts): boolean {
   return sessionOpenedAtMs === undefined || suspectedAtMs > sessionOpenedAtMs;
 }
 
-function decideDeadInGossip(facts: NodeFacts, nowMs: number, options: LivenessOptions): Verdict {
+function decideDeadInGossip(
+  facts: NodeFacts,
+  nowMs: number,
+  options: LivenessOptions,
+): LivenessDecision {
   const message = facts.gossip === "left" ? DOWN_MESSAGES.shutDown : DOWN_MESSAGES.declaredDead;
   // A new leader does not know how old the state in gossip is. Wait until the managers have announced their sessions.
   const inherited =
@@ -151,6 +167,6 @@ function decideDeadInGossip(facts: NodeFacts, nowMs: number, options: LivenessOp
   return downAt(facts.gossipSinceMs + restMs, nowMs, message);
 }
 
-function downAt(atMs: number, nowMs: number, message: string): Verdict {
+function downAt(atMs: number, nowMs: number, message: string): LivenessDecision {
   return nowMs >= atMs ? { type: "down", message } : { type: "keep", wakeAtMs: atMs };
 }

@@ -1,15 +1,15 @@
 import type { Node, Transaction } from "@waggle/swarm-state";
 import { wasShutDown } from "../planner/causes.ts";
-import { isHeld } from "../planner/task-facts.ts";
+import { isHeld } from "../planner/task-predicates.ts";
 import { type NodeFacts, seemsFailed } from "./decide.ts";
 import {
-  AT_ONCE_MS,
+  MASS_FAILURE_WINDOW_MS,
   FAILED_SHARE_MAX,
   RATE_WINDOW_MS,
   REPLACED_NODES_MIN,
   REPLACED_SHARE_MAX,
   SLOW_SHARE_MAX,
-  TRICKLE_MS,
+  GRADUAL_FAILURE_WINDOW_MS,
 } from "./limits.ts";
 import type { NodeRecord } from "./node-record.ts";
 
@@ -25,8 +25,8 @@ export function replacementsLeft(tx: Transaction, factsOf: (node: Node) => NodeF
     const agoMs = outage === undefined || wasShutDown(outage) ? Infinity : tx.nowMs - outage.atMs;
     if (agoMs < RATE_WINDOW_MS && outage?.isHeld !== true) counts.replaced++;
     if (status.state !== "down") counts[seemsFailed(factsOf(node)) ? "atOnce" : "healthy"]++;
-    else if (isHeld(node) || agoMs < AT_ONCE_MS) counts.atOnce++;
-    else if (agoMs < TRICKLE_MS) counts.earlier++;
+    else if (isHeld(node) || agoMs < MASS_FAILURE_WINDOW_MS) counts.atOnce++;
+    else if (agoMs < GRADUAL_FAILURE_WINDOW_MS) counts.earlier++;
   }
   const { healthy, atOnce, earlier, replaced } = counts;
   const areMany = (failed: number, least: number): boolean =>

@@ -8,7 +8,7 @@ export const SESSIONS_PER_NODE_MAX = 8;
 export const NODES_PER_TRANSACTION_MAX = 100;
 
 /** Nodes that are checked without returning to the event loop, e.g. by a new leader: a few milliseconds. */
-export const NODES_PER_TURN_MAX = 250;
+export const NODES_PER_SLICE_MAX = 250;
 
 /** Delay before a failed write is tried again. */
 export const WRITE_RETRY_DELAY_MS = 500;
@@ -53,7 +53,7 @@ export const RECONNECTION_PAUSE_MS = 30_000;
 export const RECONNECTION_PAUSE_MS_PER_NODE = 30;
 
 /** Time without any gossip after which a leader considers itself cut off. Otherwise two packets arrive per second. */
-export const SILENCE_MS = 2_000;
+export const GOSSIP_SILENCE_MS = 2_000;
 
 /** A timer that is later than this shows that the leader was stalled. */
 export const TIMER_LATE_MS = 1_000;
@@ -65,13 +65,13 @@ export const SHORT_STALL_MS_MAX = 10_000;
 export const SHORT_STALLS_DELAY_MS_MAX = 60_000;
 
 /** Nodes that fail within this time count as failed simultaneously. */
-export const AT_ONCE_MS = 10_000;
+export const MASS_FAILURE_WINDOW_MS = 10_000;
 
 /** If at least two nodes and more than this share of all fail simultaneously, their tasks are held instead of replaced. */
 export const FAILED_SHARE_MAX: number = 1 / 3;
 
 /** The same share holds tasks if at least three nodes fail one after the other within this time, and stay down. */
-export const TRICKLE_MS = 300_000;
+export const GRADUAL_FAILURE_WINDOW_MS = 300_000;
 
 /** The time in which replacements are counted for their rate, and for which a node that has responded late counts as slow. */
 export const RATE_WINDOW_MS = 60_000;

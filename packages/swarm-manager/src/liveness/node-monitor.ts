@@ -1,5 +1,5 @@
 import type { ChangeEvent, Node, SwarmStore, Transaction } from "@waggle/swarm-state";
-import { type Clock, nextTurn } from "../clock.ts";
+import { type Clock, yieldToEventLoop } from "../clock.ts";
 import { ControlError } from "../errors.ts";
 import { markReady, type SessionObserver } from "../dispatcher/leader-service.ts";
 import type {
@@ -12,11 +12,11 @@ import { deepEqual } from "../internal/deep-equal.ts";
 import { getOrInsert } from "../internal/maps.ts";
 import { silentLogger, type Logger } from "../logger.ts";
 import { ifStorable, wasShutDown } from "../planner/causes.ts";
-import { Brake } from "./brake.ts";
-import { decideNodeLiveness, type NodeFacts, type Verdict } from "./decide.ts";
+import { ReplacementRateLimiter } from "./replacement-rate-limiter.ts";
+import { decideNodeLiveness, type NodeFacts, type LivenessDecision } from "./decide.ts";
 import { isOverloaded, replacementsLeft } from "./failures.ts";
 import type { GossipPort } from "../ports/gossip.ts";
-import { NODES_PER_TURN_MAX, PROBE_AFTER_SILENCE_MS } from "./limits.ts";
+import { NODES_PER_SLICE_MAX, PROBE_AFTER_SILENCE_MS } from "./limits.ts";
 import { NodeRecord } from "./node-record.ts";
 import { accusersOf, currentSuspicion } from "./outage.ts";
 import {
@@ -25,10 +25,10 @@ import {
   withSwarmSettings,
   type LivenessOptions,
 } from "./options.ts";
-import { OwnTrouble } from "./own-trouble.ts";
-import { isBackInReach, OUT_OF_REACH_MESSAGE, outOfReachAtMs } from "./reach.ts";
-import { Reconnection } from "./reconnection.ts";
-import { SessionHolders } from "./session-holders.ts";
+import { LeaderHealth } from "./leader-health.ts";
+import { isBackInReach, OUT_OF_REACH_MESSAGE, outOfReachAtMs } from "./reachability.ts";
+import { ReconnectStormDetector } from "./reconnect-storm.ts";
+import { SessionOwners } from "./session-owners.ts";
 import { WriteQueue } from "./write-queue.ts";
 
 /** Options of {@link createNodeMonitor}. */
@@ -66,18 +66,18 @@ function isManager(node: Node | undefined): boolean {
   return node !== undefined && (node.manager !== undefined || node.spec.role === "manager");
 }
 
-type Down = Extract<Verdict, { type: "down" }>;
+type Down = Extract<LivenessDecision, { type: "down" }>;
 
 class Monitor implements NodeMonitor {
   readonly #store: SwarmStore;
   readonly #clock: Clock;
   readonly #gossip: GossipPort;
   readonly #options: LivenessOptions;
-  readonly #trouble: OwnTrouble;
-  readonly #brake: Brake;
+  readonly #leaderHealth: LeaderHealth;
+  readonly #rateLimiter: ReplacementRateLimiter;
   readonly #records = new Map<string, NodeRecord>();
-  readonly #holders: SessionHolders;
-  readonly #reconnection: Reconnection;
+  readonly #holders: SessionOwners;
+  readonly #reconnection: ReconnectStormDetector;
   readonly #writes: WriteQueue;
   /** Nodes that wait for their check, because there were too many for one event-loop iteration. */
   readonly #uncheckedIds = new Set<string>();
@@ -93,19 +93,19 @@ class Monitor implements NodeMonitor {
     this.#gossip = gossip;
     this.#options = resolveLivenessOptions(options);
     this.#times = this.#options;
-    this.#trouble = new OwnTrouble(clock, gossip, this.#options);
-    this.#brake = new Brake({
+    this.#leaderHealth = new LeaderHealth(clock, gossip, this.#options);
+    this.#rateLimiter = new ReplacementRateLimiter({
       store,
       clock,
       logger,
-      trouble: this.#trouble,
+      leaderHealth: this.#leaderHealth,
       isOverloaded: () => isOverloaded(this.#records, clock.now()),
       swarmSize: () => this.#records.size,
     });
     const records = this.#records;
-    const onChanged = (nodeIds: readonly string[]): void => void this.#checkInTurns(nodeIds);
-    this.#holders = new SessionHolders({ clock, gossip, records, isInContact, onChanged });
-    this.#reconnection = new Reconnection(clock, records, onChanged);
+    const onChanged = (nodeIds: readonly string[]): void => void this.#checkInSlices(nodeIds);
+    this.#holders = new SessionOwners({ clock, gossip, records, isInContact, onChanged });
+    this.#reconnection = new ReconnectStormDetector(clock, records, onChanged);
     const isLeading = (): boolean => this.#unsubscribe !== undefined;
     const write = this.#markAll.bind(this);
     this.#writes = new WriteQueue({ store, clock, logger, isLeading, write });
@@ -128,7 +128,7 @@ class Monitor implements NodeMonitor {
     this.#unsubscribe = undefined;
     this.#writes.clear();
     for (const record of this.#records.values()) record.cancelTimer();
-    this.#brake.stop();
+    this.#rateLimiter.stop();
     this.#records.clear();
     this.#holders.stop();
     this.#reconnection.stop();
@@ -157,7 +157,7 @@ class Monitor implements NodeMonitor {
     this.#holders.add(managerId);
     this.#holders.closeAll(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
     const opened = sessions.filter((session) => this.#open(managerId, session));
-    void this.#checkInTurns(opened.map(({ nodeId }) => nodeId));
+    void this.#checkInSlices(opened.map(({ nodeId }) => nodeId));
   }
 
   sessionsLate({ managerId, sessions }: LateSessions): void {
@@ -170,7 +170,7 @@ class Monitor implements NodeMonitor {
       if (silentMs >= PROBE_AFTER_SILENCE_MS && this.#gossip.stateOf(nodeId) === "alive")
         this.#gossip.probeNow(nodeId);
     }
-    void this.#checkInTurns(sessions.map(({ nodeId }) => nodeId));
+    void this.#checkInSlices(sessions.map(({ nodeId }) => nodeId));
   }
 
   /** Records an open session. Returns whether the node exists. */
@@ -238,11 +238,11 @@ class Monitor implements NodeMonitor {
     for (const nodeId of [...this.#records.keys()]) {
       if (view.get("node", nodeId) === undefined) this.#forget(nodeId);
     }
-    void this.#checkInTurns(Array.from(view.list("node"), ({ id }) => id));
+    void this.#checkInSlices(Array.from(view.list("node"), ({ id }) => id));
   }
 
   /** Checks nodes in time slices. Starts immediately, unless earlier nodes are still queued. */
-  async #checkInTurns(nodeIds: readonly string[]): Promise<void> {
+  async #checkInSlices(nodeIds: readonly string[]): Promise<void> {
     const isRunning = this.#uncheckedIds.size > 0;
     for (const id of nodeIds) this.#uncheckedIds.add(id);
     if (isRunning) return;
@@ -250,7 +250,7 @@ class Monitor implements NodeMonitor {
     for (const id of this.#uncheckedIds) {
       this.#uncheckedIds.delete(id);
       this.#check(id);
-      if (++count % NODES_PER_TURN_MAX === 0) await nextTurn(this.#clock);
+      if (++count % NODES_PER_SLICE_MAX === 0) await yieldToEventLoop(this.#clock);
     }
   }
 
@@ -258,7 +258,7 @@ class Monitor implements NodeMonitor {
     this.#records.get(nodeId)?.cancelTimer();
     this.#records.delete(nodeId);
     this.#reconnection.note(nodeId, undefined);
-    this.#brake.stored(nodeId, undefined);
+    this.#rateLimiter.stored(nodeId, undefined);
   }
 
   #recordOf(nodeId: string): NodeRecord {
@@ -271,7 +271,7 @@ class Monitor implements NodeMonitor {
     return this.#gossip.isPortClosed === undefined ? { ...facts, heardAtMs: undefined } : facts;
   }
 
-  #decide(node: Node, facts: NodeFacts): Verdict {
+  #decide(node: Node, facts: NodeFacts): LivenessDecision {
     const nowMs = this.#clock.now();
     const times = slowedDown(this.#times, this.#gossip.slowdown?.(node.id) ?? 1);
     const verdict = decideNodeLiveness(facts, nowMs, times);
@@ -281,7 +281,7 @@ class Monitor implements NodeMonitor {
     let wakeAtMs = this.#reconnection.postpone(node.id, facts);
     if (wakeAtMs <= nowMs) {
       const sinceMs = (this.#recordOf(node.id).overdueSinceMs ??= nowMs);
-      wakeAtMs = this.#trouble.doubtsUntilMs(facts, sinceMs);
+      wakeAtMs = this.#leaderHealth.unreliableUntilMs(facts, sinceMs);
     }
     return wakeAtMs > nowMs ? { type: "keep", wakeAtMs } : verdict;
   }
@@ -291,9 +291,9 @@ class Monitor implements NodeMonitor {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
     this.#recordOf(nodeId).stored(node);
-    this.#brake.stored(nodeId, node);
+    this.#rateLimiter.stored(nodeId, node);
     const facts = this.#factsOf(node);
-    if (facts.state === "ready" || facts.state === "unknown") void this.#askPort(nodeId);
+    if (facts.state === "ready" || facts.state === "unknown") void this.#probePort(nodeId);
     this.#reconnection.note(nodeId, facts);
     const next = this.#plan(node, facts);
     if (next !== undefined && !(next === "ready" && isOpening)) this.#writes.add(nodeId);
@@ -309,12 +309,12 @@ class Monitor implements NodeMonitor {
     if (unknownAtMs <= this.#clock.now()) return "unknown";
     const atMs = Math.min(unknownAtMs, verdict.wakeAtMs ?? Infinity);
     if (atMs < Infinity)
-      record.cancelTimer = this.#trouble.setTimerAt(atMs, () => this.#check(node.id));
+      record.cancelTimer = this.#leaderHealth.setTimerAt(atMs, () => this.#check(node.id));
     return isBackInReach(facts) ? "ready" : undefined;
   }
 
   /** Finds out whether the process of a missing node has ended. A manager may have its session with itself, and nothing reports that end. */
-  async #askPort(nodeId: string): Promise<void> {
+  async #probePort(nodeId: string): Promise<void> {
     const record = this.#recordOf(nodeId);
     if (record.port !== "unknown" || (record.hasSession && !this.#holders.has(nodeId))) return;
     if (this.#gossip.stateOf(nodeId) === "alive") return;

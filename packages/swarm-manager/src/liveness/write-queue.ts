@@ -1,6 +1,6 @@
 import type { SwarmStore, Transaction } from "@waggle/swarm-state";
 import type { Clock } from "../clock.ts";
-import { writeHalved } from "../internal/write-halved.ts";
+import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { Logger } from "../logger.ts";
 import { NODES_PER_TRANSACTION_MAX, WRITE_RETRY_DELAY_MS } from "./limits.ts";
 
@@ -42,7 +42,7 @@ export class WriteQueue {
       const nodeIds = [...this.#nodeIds].slice(0, NODES_PER_TRANSACTION_MAX);
       for (const id of nodeIds) this.#nodeIds.delete(id);
       try {
-        await writeHalved(nodeIds, (part) => store.update((tx) => write(tx, part)));
+        await writeWithSplitting(nodeIds, (part) => store.update((tx) => write(tx, part)));
       } catch (error) {
         if (!isLeading()) break;
         for (const id of nodeIds) this.#nodeIds.add(id);

@@ -10,7 +10,7 @@ export const TRANSACTIONS_IN_FLIGHT_MAX = 2;
 export const RUN_SPACING_MS = 10;
 
 /** Time after which a run yields to the event loop, before it calls the next planner or writes a plan. */
-export const PLANNING_TURN_MS = 4;
+export const PLANNING_SLICE_MS = 4;
 
 /** Ids of changed objects that are remembered. With more, the planner reads the whole state instead. */
 export const CHANGED_IDS_MAX = 10_000;
@@ -31,13 +31,13 @@ export const EXPLAINED_OBJECTS_MAX = 10_000;
 export const REASONS_PER_OBJECT_MAX = 8;
 
 /** Delay before a planner checks an object again whose planned change was dropped, because the object had changed. */
-export const OVERTAKEN_RETRY_MS = 100;
+export const CONFLICT_RETRY_MS = 100;
 
 /**
  * Objects that a planner reads without returning to the event loop, when it has to read the whole state or the tasks
  * of many changed nodes: a few milliseconds.
  */
-export const PORTION_OBJECTS_MAX = 1_000;
+export const SCAN_BATCH_OBJECTS_MAX = 1_000;
 
 /** Failing keys of one reconciler that `explain` and the metrics show. */
 export const FAILING_WORK_MAX = 20;

@@ -1,6 +1,6 @@
 import type { ObjectDraft, SwarmStore, Task, Transaction, Volume } from "@waggle/swarm-state";
 import { chunksOf } from "../internal/chunks.ts";
-import { isTooLarge, writeHalved } from "../internal/write-halved.ts";
+import { isTooLarge, writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { PlannedChange } from "../planner/planner.ts";
 import { CHANGES_PER_TRANSACTION_MAX, TRANSACTIONS_IN_FLIGHT_MAX } from "./limits.ts";
 
@@ -20,12 +20,12 @@ export async function writePlan(
   store: PlanStore,
   changes: readonly PlannedChange[],
 ): Promise<readonly PlannedChange[]> {
-  const outcome: Outcome = { dropped: [], refusal: undefined };
+  const outcome: UnwrittenGroups = { dropped: [], refusal: undefined };
   for (const batches of chunksOf(intoBatches(intoGroups(changes)), TRANSACTIONS_IN_FLIGHT_MAX)) {
     const results = await Promise.allSettled(
       batches
 
-        .map((batch) => writeHalved(batch, (part) => writeGroups(store, part, outcome))),
+        .map((batch) => writeWithSplitting(batch, (part) => writeGroups(store, part, outcome))),
     );
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }
@@ -34,7 +34,7 @@ export async function writePlan(
 }
 
 /** Groups that were not written. */
-interface Outcome {
+interface UnwrittenGroups {
   readonly dropped: PlannedChange[];
   refusal: Error | undefined;
 }
@@ -68,7 +68,7 @@ function intoBatches(groups: readonly Group[]): Group[][] {
 async function writeGroups(
   store: PlanStore,
   groups: readonly Group[],
-  outcome: Outcome,
+  outcome: UnwrittenGroups,
 ): Promise<void> {
   let accepted = groups;
   while (accepted.length > 0) {

@@ -1,8 +1,8 @@
 import type { ChangeEvent, SwarmStore } from "@waggle/swarm-state";
-import { type Clock, nextTurn } from "../clock.ts";
+import { type Clock, yieldToEventLoop } from "../clock.ts";
 import { type Logger, silentLogger } from "../logger.ts";
 import type { Plan, Planner, Reason } from "../planner/planner.ts";
-import { OVERTAKEN_RETRY_MS, PLANNING_TURN_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
+import { CONFLICT_RETRY_MS, PLANNING_SLICE_MS, RUN_SPACING_MS, TIMER_MS_MAX } from "./limits.ts";
 import { writePlan } from "./plan-writer.ts";
 import { PlannerQueue } from "./planner-queue.ts";
 import { ReasonLog } from "./reason-log.ts";
@@ -70,7 +70,7 @@ class Loop implements PlannerLoop {
   #running: Promise<void> | undefined;
   #runStartedAtMs = -Infinity;
   /** When the run started, or continued after its last pause. */
-  #turnStartedAtMs = 0;
+  #sliceStartedAtMs = 0;
 
   constructor(options: PlannerLoopOptions) {
     this.#options = options;
@@ -132,7 +132,7 @@ class Loop implements PlannerLoop {
     // A run from before `stop` and `start` may still wait for its writes. It schedules the next run when it ends.
     if (this.#running !== undefined) return;
     this.#runStartedAtMs = this.#options.clock.now();
-    this.#turnStartedAtMs = this.#runStartedAtMs;
+    this.#sliceStartedAtMs = this.#runStartedAtMs;
     this.#running = this.#run(this.#queues).finally(() => {
       this.#running = undefined;
       this.#schedule();
@@ -141,7 +141,7 @@ class Loop implements PlannerLoop {
 
   async #run(queues: readonly PlannerQueue[]): Promise<void> {
     for (const queue of queues) {
-      if (this.#isTurnOver()) await this.#pause();
+      if (this.#isSliceOver()) await this.#pause();
       if (this.#queues !== queues) return;
       const nowMs = this.#options.clock.now();
       if (queue.dueAtMs() > nowMs) continue;
@@ -162,13 +162,13 @@ class Loop implements PlannerLoop {
   }
 
   /** Whether the time slice is used up. Waiting for a write counts too, because the run continues in the event-loop iteration that applied it. */
-  #isTurnOver(): boolean {
-    return this.#options.clock.now() - this.#turnStartedAtMs >= PLANNING_TURN_MS;
+  #isSliceOver(): boolean {
+    return this.#options.clock.now() - this.#sliceStartedAtMs >= PLANNING_SLICE_MS;
   }
 
   async #pause(): Promise<void> {
-    await nextTurn(this.#options.clock);
-    this.#turnStartedAtMs = this.#options.clock.now();
+    await yieldToEventLoop(this.#options.clock);
+    this.#sliceStartedAtMs = this.#options.clock.now();
   }
 
   async #runPlanner(
@@ -185,15 +185,15 @@ class Loop implements PlannerLoop {
     queue.planned(plan, changed);
     for (const reason of plan.reasons) this.#reasons.add(reason);
     if (plan.changes.length === 0) return;
-    if (this.#isTurnOver()) await this.#pause();
+    if (this.#isSliceOver()) await this.#pause();
     let { changes } = plan;
     for (const other of this.#queues.includes(queue) ? this.#queues : [])
       if (other !== queue) changes = this.#amend(other, changes);
-    if (changes !== plan.changes && this.#isTurnOver()) await this.#pause();
+    if (changes !== plan.changes && this.#isSliceOver()) await this.#pause();
     if (!this.#queues.includes(queue)) return;
     const dropped = await writePlan(store, changes);
     // Usually the conflicting change arrives as an event. This is for the case that it is never committed.
-    queue.lookAgainAt(nowMs + OVERTAKEN_RETRY_MS, dropped);
+    queue.recheckAt(nowMs + CONFLICT_RETRY_MS, dropped);
   }
 
   /** An amendment counts as a run of the planner that makes it. */

@@ -1,24 +1,24 @@
 import { type Change, type ChangeEvent, hasEnded, type View } from "@waggle/swarm-state";
 import { Backoff } from "@waggle/swarm-state/internal";
 import type { ChangedIds, Plan, PlannedChange, Planner, Wake } from "../planner/planner.ts";
-import { isLive } from "../planner/task-facts.ts";
+import { isLive } from "../planner/task-predicates.ts";
 import { changesOnlyStandby } from "../rules/standby.ts";
 import {
   CHANGED_IDS_MAX,
   FAILURE_BACKOFF_MS_MAX,
   FAILURE_BACKOFF_MS_MIN,
-  PORTION_OBJECTS_MAX,
+  SCAN_BATCH_OBJECTS_MAX,
 } from "./limits.ts";
-import { isSmall, Survey, weightOfNode } from "./survey.ts";
+import { isSmall, ObjectScan, weightOfNode } from "./object-scan.ts";
 
 /** What one planner has to check next, and when. */
 export class PlannerQueue {
   readonly planner: Planner;
   #all: boolean;
   /** The scan in progress, while the whole state is read in batches. */
-  #survey: Survey | undefined;
-  #changed = new Ids();
-  readonly #wakes = new Wakes();
+  #scan: ObjectScan | undefined;
+  #changed = new MutableChangedIds();
+  readonly #wakes = new WakeQueue();
   /** When to read the whole state. */
   #wakeAllAtMs = Infinity;
   readonly #backoff = new Backoff(FAILURE_BACKOFF_MS_MIN, FAILURE_BACKOFF_MS_MAX);
@@ -41,7 +41,7 @@ export class PlannerQueue {
 
   /** When the planner must run next; `Infinity` if nothing is planned. */
   dueAtMs(): number {
-    if (this.#all || this.#survey !== undefined || this.#changed.size > 0)
+    if (this.#all || this.#scan !== undefined || this.#changed.size > 0)
       return this.#backoffUntilMs;
     return Math.max(Math.min(this.#wakeAllAtMs, this.#wakes.nextAtMs), this.#backoffUntilMs);
   }
@@ -55,23 +55,23 @@ export class PlannerQueue {
       if (kind === "service") changed.wokenServices.add(id);
     }
     this.#all = false;
-    this.#changed = new Ids();
+    this.#changed = new MutableChangedIds();
     if (isWhole) {
-      this.#survey = undefined;
+      this.#scan = undefined;
       if (this.planner.portionsOf === undefined || isSmall(view)) return undefined;
     }
     if (this.planner.readsTasksOfNodes === true) this.#postponeNodes(changed, view);
-    if (!isWhole && this.#survey === undefined) return changed;
-    const survey = this.#survey ?? new Survey(this.planner.portionsOf ?? []);
-    survey.next(view, (kind, id) => changed.add(kind, id));
-    changed.portion = { isFirst: isWhole, isLast: survey.isDone };
-    this.#survey = survey.isDone ? undefined : survey;
+    if (!isWhole && this.#scan === undefined) return changed;
+    const scan = this.#scan ?? new ObjectScan(this.planner.portionsOf ?? []);
+    scan.next(view, (kind, id) => changed.add(kind, id));
+    changed.portion = { isFirst: isWhole, isLast: scan.isDone };
+    this.#scan = scan.isDone ? undefined : scan;
     return changed;
   }
 
   /** Lets the planner amend the changes of another one, unless it has to read the whole state first. */
   amend(view: View, nowMs: number, changes: readonly PlannedChange[]): readonly PlannedChange[] {
-    if (this.#all || this.#survey !== undefined) return changes;
+    if (this.#all || this.#scan !== undefined) return changes;
     return this.planner.amend?.(view, nowMs, this.#changed, changes) ?? changes;
   }
 
@@ -90,7 +90,7 @@ export class PlannerQueue {
    * its whole service if it replaces none. Also checks the whole service if a task was to stop without a replacement: the
    * reason can be the service, as when it is scaled down, and then the task itself looks as it should.
    */
-  lookAgainAt(atMs: number, dropped: readonly PlannedChange[]): void {
+  recheckAt(atMs: number, dropped: readonly PlannedChange[]): void {
     const creating = new Set<string>();
     const changing = new Set<string>();
     for (const { type, group } of dropped) (type === "create" ? creating : changing).add(group);
@@ -119,8 +119,8 @@ export class PlannerQueue {
   }
 
   /** Keeps the nodes that changed first, up to about one batch of tasks. The others stay queued. */
-  #postponeNodes({ nodes }: Ids, view: View): void {
-    const kept = Math.ceil(PORTION_OBJECTS_MAX / weightOfNode(view));
+  #postponeNodes({ nodes }: MutableChangedIds, view: View): void {
+    const kept = Math.ceil(SCAN_BATCH_OBJECTS_MAX / weightOfNode(view));
     for (const id of [...nodes].slice(kept)) {
       nodes.delete(id);
       this.#changed.nodes.add(id);
@@ -129,7 +129,7 @@ export class PlannerQueue {
 }
 
 /** Ids of changed objects by kind. */
-export class Ids implements ChangedIds {
+export class MutableChangedIds implements ChangedIds {
   readonly services: Set<string> = new Set<string>();
   readonly servicesOfDeletedTasks: Set<string> = new Set<string>();
   readonly wokenServices: Set<string> = new Set<string>();
@@ -165,7 +165,7 @@ export class Ids implements ChangedIds {
 }
 
 /** Objects to check again at a given time, at most once each. */
-class Wakes {
+class WakeQueue {
   readonly #wakes = new Map<string, Wake>();
   #nextAtMs = Infinity;
 

@@ -6,7 +6,7 @@ import type { IssuerPort } from "../ports/issuer.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
 import { SHOWN_ERROR_CHARS_MAX } from "../rules/limits.ts";
-import type { NextTime } from "../rules/schedules/times.ts";
+import type { NextTime } from "../rules/schedules/occurrences.ts";
 import { membersOf } from "../rules/stack-members.ts";
 import { FAILING_WORK_MAX } from "./limits.ts";
 
@@ -27,7 +27,7 @@ export interface LeaderContext {
 }
 
 /** What a user asks about: one service and its stack, or a stack and all its services. */
-export interface Subject {
+export interface ExplainSubject {
   readonly stack: string | undefined;
   readonly services: readonly Service[];
 }
@@ -39,7 +39,7 @@ export interface LeaderReconciler extends Reconciler {
   /** The work for a key. Completes the sentence "The leader cannot …". */
   describe(key: string, view: View): string;
   /** Whether `explain` shows a failure of the key for this subject. It shows all failures for managers. */
-  concerns?(key: string, subject: Subject, view: View): boolean;
+  concerns?(key: string, subject: ExplainSubject, view: View): boolean;
 }
 
 /** Background work of the leader whose last attempt has failed. The leader tries it again. */
@@ -108,7 +108,7 @@ export function startReconcilers(
   };
 }
 
-function subjectOf(view: View, { serviceId, stack }: WorkSelection): Subject | undefined {
+function subjectOf(view: View, { serviceId, stack }: WorkSelection): ExplainSubject | undefined {
   if (stack !== undefined) return { stack, services: membersOf(view, "service", stack) };
   if (serviceId === undefined) return undefined;
   const service = view.get("service", serviceId);

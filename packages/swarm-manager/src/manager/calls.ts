@@ -10,7 +10,7 @@ import { CERTIFICATE_CALLS, type CertificateCalls } from "../membership/certific
 import type { ManagerChannels } from "../ports/manager-channels.ts";
 import { anyText, type CallOptions, managerClient } from "../requests.ts";
 import type { LeaderRoute } from "./leader-route.ts";
-import { FAILING_WORK_ANSWER_MS } from "./limits.ts";
+import { FAILING_WORK_TIMEOUT_MS } from "./limits.ts";
 
 /** The calls that every manager serves, not only the leader. */
 interface PeerCalls {
@@ -65,13 +65,13 @@ export function peerClient(
 }
 
 /** Fetches the leader's failing work. Returns nothing if the leader does not respond in time, or runs an earlier release. */
-export function askFailingWork(
+export function fetchFailingWork(
   leader: Pick<LeaderRoute, "call">,
   clock: Clock,
   selection: WorkSelection,
 ): Promise<readonly FailingWork[]> {
   const client = managerClient(PEER_CALLS, (...call) => leader.call(...call));
-  return withDeadline(clock, FAILING_WORK_ANSWER_MS, (signal) =>
+  return withDeadline(clock, FAILING_WORK_TIMEOUT_MS, (signal) =>
     client.getFailingWork(selection, { signal }),
   ).catch(() => []);
 }

@@ -15,7 +15,7 @@ import { isRaftMember } from "../membership/raft-membership.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import { managerClient } from "../requests.ts";
 import { createSteadyClock } from "../steady-clock.ts";
-import { type AskPeersOptions, askStateVersions, findQuorum } from "./ask-peers.ts";
+import { type PeerQueryOptions, fetchStateVersions, findQuorum } from "./peer-queries.ts";
 import { followRaft } from "./follow-raft.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { LogWatch } from "./log-watch.ts";
@@ -107,13 +107,13 @@ export function createManager(options: ManagerOptions): Manager {
 /** Forwards a call to the leader, unless the leader's release is too old and would ignore a part of the request. */
 function forwardTo(
   leader: Pick<LeaderRoute, "call">,
-  managers: AskPeersOptions,
+  managers: PeerQueryOptions,
 ): ForwardingOptions["call"] {
   const writes = managerClient(WRITE_METHODS, (...call) => leader.call(...call));
   return async (method, params, options) => {
     const content = contentTooNew(managers.store.view(), method, params);
     if (content === undefined) return writes[method](params as never, options);
-    const versions = await askStateVersions(managers);
+    const versions = await fetchStateVersions(managers);
     throw managersTooOld(managers.store.view(), content, versions);
   };
 }

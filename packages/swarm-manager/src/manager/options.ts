@@ -12,7 +12,7 @@ import type { ManagerChannels } from "../ports/manager-channels.ts";
 import type { RaftPort } from "../ports/raft.ts";
 import type { OpenData, OpenVolumes } from "../ports/volumes.ts";
 import type { CallWebhook } from "../ports/webhook.ts";
-import type { NextTime } from "../rules/schedules/times.ts";
+import type { NextTime } from "../rules/schedules/occurrences.ts";
 
 /**
  * Why this node stopped being a manager. `removed`: it was removed from the Raft group. Otherwise its log or its state

@@ -8,7 +8,7 @@ import { createLeaderService } from "../dispatcher/leader-service.ts";
 import { ControlError, noLeader } from "../errors.ts";
 import { dropExposedIssuers } from "../features/https/writes.ts";
 import { createFeatureReconcilers } from "../features/index.ts";
-import { createGathering } from "../loop/gather.ts";
+import { createCallBatcher } from "../loop/call-batcher.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import { createNodeMonitor } from "../liveness/node-monitor.ts";
 import { silentLogger } from "../logger.ts";
@@ -23,14 +23,14 @@ import { StateVersionReconciler } from "../membership/state-version-reconciler.t
 import type { RaftPort } from "../ports/raft.ts";
 import { managerClient } from "../requests.ts";
 import type { SteadyClock } from "../steady-clock.ts";
-import { askFailingWork, MANAGER_CALLS } from "./calls.ts";
+import { fetchFailingWork, MANAGER_CALLS } from "./calls.ts";
 import { createLeaderRoute, type LeaderRoute } from "./leader-route.ts";
 import { createLeadership, type Leadership } from "./leadership.ts";
 import { managerPeers, viewManagers } from "./managers-view.ts";
 import type { ManagerOptions } from "./options.ts";
 
 /** The parts of a manager. */
-export interface Services {
+export interface ManagerComponents {
   /** The control API of this manager's own store. */
   readonly local: FullControlApi;
   readonly joins: JoinService;
@@ -47,7 +47,7 @@ export function createServices(
   options: ManagerOptions,
   clock: SteadyClock,
   peers: PeerDirectory,
-): Services {
+): ManagerComponents {
   const { self, store, raft, gossip, channels, crypto, logger = silentLogger } = options;
   const barrier = (): Promise<void> => passBarrier(raft);
   const shared = { ...options, clock, systemClock: options.clock, peers, logger, barrier };
@@ -66,7 +66,7 @@ export function createServices(
     ...shared,
     membership,
     managers: () => viewManagers(store, raft, gossip),
-    askFailingWork: (selection: WorkSelection) => askFailingWork(leader, clock, selection),
+    askFailingWork: (selection: WorkSelection) => fetchFailingWork(leader, clock, selection),
   };
   const local = createControlApi(controlled);
   const answer: Server = (method, params) => server(method, params);
@@ -86,7 +86,7 @@ export function createServices(
     getFailingWork: (selection: WorkSelection) => leadership.failingWork(selection),
   };
   const server = createServer(MANAGER_CALLS, handlers, ControlError);
-  const gatherSessions = createGathering(clock);
+  const gatherSessions = createCallBatcher(clock);
   const dispatcher = createDispatcher({
     ...shared,
     // Sessions that pass the barrier together are also stored together.

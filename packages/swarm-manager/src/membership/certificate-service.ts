@@ -21,7 +21,7 @@ import {
   requireMember,
 } from "../authority/issue.ts";
 import { isKeyOfNode, type ProvenKey } from "../authority/node-key.ts";
-import { trustOf } from "../authority/trust-of.ts";
+import { trustOf } from "../authority/node-trust.ts";
 import { isRaftMember } from "./raft-membership.ts";
 import { retireMember, type RetireMemberOptions } from "./retire-member.ts";
 

@@ -4,7 +4,7 @@ import { issueCertificate, type NodeChain } from "../authority/issue.ts";
 import { securedCluster } from "../authority/secured-cluster.ts";
 import type { Clock } from "../clock.ts";
 import { ControlError, invalid, isControlError } from "../errors.ts";
-import { createGathering } from "../loop/gather.ts";
+import { createCallBatcher } from "../loop/call-batcher.ts";
 import type { Logger } from "../logger.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import type { ManagerChannels } from "../ports/manager-channels.ts";
@@ -64,7 +64,7 @@ export interface JoinServiceOptions {
 
 export function createJoinService(options: JoinServiceOptions): JoinService {
   const { raft, store, peers, versions, channels, newId, newRaftId, crypto, logger } = options;
-  const gather = createGathering(options.clock);
+  const gather = createCallBatcher(options.clock);
   return {
     leaderElsewhere: () => {
       const { leader, id } = raft.status();

@@ -6,7 +6,7 @@ import type { LeaderReconciler, RunningReconcilers } from "../loop/reconcilers.t
 import type { MembershipPort } from "../ports/membership.ts";
 import { missingCopies } from "../rules/artifact-copies.ts";
 import { DEMOTION_WAIT_MS } from "../rules/limits.ts";
-import { namedNode } from "../rules/words.ts";
+import { namedNode } from "../rules/format.ts";
 import { setManagerMembership } from "./joining.ts";
 import { DEMOTION_CHECK_MS } from "./limits.ts";
 

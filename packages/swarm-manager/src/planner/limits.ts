@@ -23,7 +23,7 @@ export const NODE_FORGOTTEN_AFTER_MS = 86_400_000;
  * Time after a task's end for which its address is not assigned again if others are free, because DNS caches may still
  * have it.
  */
-export const ADDRESS_REST_MS = 30_000;
+export const ADDRESS_COOLDOWN_MS = 30_000;
 
 /** Recently used addresses that are remembered. The oldest are dropped first. */
 export const RECENT_ADDRESSES_MAX = 10_000;

@@ -4,7 +4,7 @@ import { taskSpecOf } from "../rules/schedules/task-spec.ts";
 import { ifStorable } from "./causes.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { replicaGroup, type ReplicaName } from "./replicas.ts";
-import { hostPortsForTask, startsInTwoSteps } from "./task-facts.ts";
+import { hostPortsForTask, startsInTwoSteps } from "./task-predicates.ts";
 import { keptVolumesFor } from "./volumes/own-data.ts";
 
 /** Options of {@link createTask}. */

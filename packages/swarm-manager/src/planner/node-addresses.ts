@@ -1,6 +1,6 @@
 import type { Network, NetworkAddress, Node, View } from "@waggle/swarm-state";
 import { holdsAddresses } from "@waggle/swarm-state/internal";
-import { AddressBook } from "./address-book.ts";
+import { AddressAllocator } from "./address-allocator.ts";
 import { NODE_ADDRESS_RETRY_MS } from "./limits.ts";
 import { canJoin } from "./network-needs.ts";
 import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
@@ -22,7 +22,7 @@ export function createNodeAddressPlanner(): Planner {
     portionsOf: ["node"],
     plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
-      const book = new AddressBook(view, nowMs);
+      const book = new AddressAllocator(view, nowMs);
       const ingress = findIngress(view);
       const isSame = ingress?.id === last?.id && ingress?.isUsed === last?.isUsed;
       last = ingress;
@@ -98,7 +98,7 @@ function networksNeededBy(
 
 function updateAddresses(
   out: PlanBuilder,
-  book: AddressBook,
+  book: AddressAllocator,
   { node, networkIds }: { readonly node: Node; readonly networkIds: ReadonlySet<string> },
 ): void {
   const before = node.addresses ?? [];

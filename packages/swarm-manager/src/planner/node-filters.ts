@@ -6,13 +6,13 @@ import {
   type VolumeUser,
 } from "@waggle/swarm-state";
 import { taskReasonOf } from "@waggle/swarm-state/internal";
-import type { AddressBook } from "./address-book.ts";
+import type { AddressAllocator } from "./address-allocator.ts";
 import { capabilitiesFor, isCapable } from "./capabilities.ts";
 import { freeUnits, unitsOf } from "./generic-resources.ts";
-import { hindranceOn } from "./hindrance.ts";
+import { blockingConditionOn } from "./node-conditions.ts";
 import { type NodeFilter, portsOnNode, type UsedNode } from "./node-usage.ts";
 import { hasPlatform, meetsConstraints } from "./placement.ts";
-import { isAvailable } from "./task-facts.ts";
+import { isAvailable } from "./task-predicates.ts";
 import { hasOverlay, networksOf } from "./task-networks.ts";
 import { volumeFilters } from "./volumes/filters.ts";
 import { VolumePins } from "./volumes/pins.ts";
@@ -41,7 +41,7 @@ export type FilteredTask = VolumeUser & Pick<Task, "hostPorts">;
 export function createNodeFilters(
   task: FilteredTask,
   service: Service | undefined,
-  book: AddressBook,
+  book: AddressAllocator,
   pins: VolumePins = new VolumePins(book.view),
 ): NodeFilters {
   const filters = [
@@ -90,7 +90,7 @@ const SHORTAGES: readonly TaskReason[] = [
 ];
 
 /** Whether a waiting task lacks something that other tasks use. */
-export function lacksRoom({ status }: Task): boolean {
+export function lacksCapacity({ status }: Task): boolean {
   const reason = taskReasonOf(status);
   return reason !== undefined && SHORTAGES.includes(reason);
 }
@@ -105,7 +105,7 @@ function conditionFilter({ spec }: FilteredTask, service: Service | undefined): 
   const networkIds = networksOf(spec, service);
   return {
     name: "conditions",
-    passes: ({ node }) => hindranceOn(node, spec, networkIds) === undefined,
+    passes: ({ node }) => blockingConditionOn(node, spec, networkIds) === undefined,
     explain: (nodes) => `problem with engine, disk or network on ${nodes}`,
   };
 }
@@ -183,14 +183,14 @@ function countingFilters(task: FilteredTask): NodeFilter[] {
 function addressFilters(
   { spec }: FilteredTask,
   service: Service | undefined,
-  book: AddressBook,
+  book: AddressAllocator,
 ): NodeFilter[] {
   const networkIds = networksOf(spec, service);
   if (networkIds.length === 0) return [];
   return [
     {
       name: "addresses",
-      passes: ({ node }) => !hasOverlay(node) || book.hasRoom(node, networkIds),
+      passes: ({ node }) => !hasOverlay(node) || book.hasFreeAddresses(node, networkIds),
       explain: () => book.explain(networkIds),
       reason: "no-free-address",
     },

@@ -2,7 +2,7 @@ import { hasEnded, type Node, portKey, type Task, type TaskReason } from "@waggl
 import { addCount } from "../internal/maps.ts";
 import { countUnits, type UsedUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_WINDOW_MS } from "./limits.ts";
-import { isLive, wasAssigned } from "./task-facts.ts";
+import { isLive, wasAssigned } from "./task-predicates.ts";
 
 /** The resources that tasks use on one node. */
 export interface NodeUsage {

@@ -19,7 +19,7 @@ export interface PlanBuilder {
    */
   wakeAt(timeMs: number, object: Pick<Wake, "kind" | "id">): void;
   /** Whether the plan's budget allows more changes. If not, the planner immediately continues with `object` in a new plan. */
-  hasRoomFor(object: Pick<Wake, "kind" | "id">): boolean;
+  hasBudgetFor(object: Pick<Wake, "kind" | "id">): boolean;
   addReason(objectId: string, text: string): void;
   build(): Plan;
 }
@@ -48,7 +48,7 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
       changes.push({ type: "delete", group, object });
     },
     wakeAt,
-    hasRoomFor(object) {
+    hasBudgetFor(object) {
       if (changes.length < CHANGES_PER_PLAN_MAX) return true;
       wakeAt(nowMs, object);
       return false;

@@ -6,7 +6,7 @@ import { createPlanBuilder, type PlanBuilder } from "./plan-builder.ts";
 import type { ChangedIds, Planner } from "./planner.ts";
 import { byAge, isResult } from "./replicas.ts";
 import { endedByItself } from "./restart-policy.ts";
-import { isLive, mayStillRun, wasAssigned } from "./task-facts.ts";
+import { isLive, mayStillRun, wasAssigned } from "./task-predicates.ts";
 
 /**
  * Deletes tasks that are no longer needed: tasks marked for removal once they have ended or their node is lost, and the

@@ -1,13 +1,13 @@
 import type { Node, Service, Task, View } from "@waggle/swarm-state";
 import { getOrInsert } from "../internal/maps.ts";
-import { AddressBook } from "./address-book.ts";
+import { AddressAllocator } from "./address-allocator.ts";
 import { claimUnits } from "./generic-resources.ts";
 import { FAULTY_NODE_FAILURES_MIN } from "./limits.ts";
 import { createNodeFilters } from "./node-filters.ts";
 import { bestNode, countRecent, countTask, type UsedNode, versionKey } from "./node-usage.ts";
 import { byAge } from "./replicas.ts";
 import { ServiceSpread } from "./service-spread.ts";
-import { hostPortsOf, isActive, isAvailable } from "./task-facts.ts";
+import { hostPortsOf, isActive, isAvailable } from "./task-predicates.ts";
 
 /** A task that should move to another node. */
 export interface TaskMove {
@@ -37,7 +37,7 @@ export function* planMoves(options: RebalanceOptions, service: Service): Generat
   const [sample] = view.tasksOfService(service.id);
   if (sample === undefined) return;
   const next = { ...sample, spec: service.spec.task, hostPorts: hostPortsOf(service.spec) };
-  const filters = createNodeFilters(next, service, new AddressBook(view, nowMs));
+  const filters = createNodeFilters(next, service, new AddressAllocator(view, nowMs));
   const version = versionKey({ ...sample, specVersion: service.specVersion });
   const isTarget = (usage: UsedNode): boolean =>
     countRecent(usage.failuresAtMs.get(version), nowMs) < FAULTY_NODE_FAILURES_MIN &&

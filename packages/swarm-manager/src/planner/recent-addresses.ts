@@ -1,5 +1,5 @@
 import { addressKey, type Task } from "@waggle/swarm-state";
-import { ADDRESS_REST_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
+import { ADDRESS_COOLDOWN_MS, RECENT_ADDRESSES_MAX } from "./limits.ts";
 
 /**
  * Addresses that were in use until recently, including those of deleted tasks. They are only avoided if possible, so a
@@ -29,5 +29,5 @@ export class RecentAddresses {
 
 /** Whether an address that was freed at this time should not be used yet. */
 export function isRecent(freedAtMs: number | undefined, nowMs: number): boolean {
-  return freedAtMs !== undefined && freedAtMs > nowMs - ADDRESS_REST_MS;
+  return freedAtMs !== undefined && freedAtMs > nowMs - ADDRESS_COOLDOWN_MS;
 }

@@ -16,7 +16,7 @@ import {
   mayStillRun,
   mustLeaveNode,
   startsInTwoSteps,
-} from "./task-facts.ts";
+} from "./task-predicates.ts";
 
 /** Creates a task for a replica without a live one. It waits if an earlier task is still stopping. */
 export function createFirstTask(context: ServiceContext, replica: Replica): void {

@@ -1,7 +1,7 @@
 import { replicaKey, type Service, type Task, type View } from "@waggle/swarm-state";
 import { groupBy } from "../internal/maps.ts";
 import { isFinished } from "./restart-policy.ts";
-import { isLive } from "./task-facts.ts";
+import { isLive } from "./task-predicates.ts";
 
 /** Identifies a replica within its service: by slot, or in a global service (slot 0) by node. */
 export interface ReplicaName {

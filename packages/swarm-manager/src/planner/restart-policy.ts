@@ -6,7 +6,7 @@ import {
   wasInterrupted,
 } from "@waggle/swarm-state/internal";
 import { failsOnLoss, isScheduled } from "../rules/schedules/labels.ts";
-import { wasAssigned } from "./task-facts.ts";
+import { wasAssigned } from "./task-predicates.ts";
 
 /** States that a task reaches on its own, not because it was stopped or its node was lost. */
 const ownEnds: ReadonlySet<TaskState> = new Set<TaskState>(["complete", "failed", "rejected"]);

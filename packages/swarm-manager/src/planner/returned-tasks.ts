@@ -4,8 +4,8 @@ import { wasShutDown } from "./causes.ts";
 import { RETURNED_REPORT_WAIT_MS } from "./limits.ts";
 import type { ServiceContext } from "./plan-builder.ts";
 import { isInCurrentRun, type Replica, replicaGroup } from "./replicas.ts";
-import { isTaskDirty } from "./task-dirt.ts";
-import { isLive, mustLeaveNode, wasAssigned } from "./task-facts.ts";
+import { isTaskDirty } from "./dirty-tasks.ts";
+import { isLive, mustLeaveNode, wasAssigned } from "./task-predicates.ts";
 
 /** With the value `false`, a task of this service that was stopped because its node was down always ends. */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
@@ -74,8 +74,9 @@ function needsTask({ spec }: Service, { live }: Replica): boolean {
   if (spec.labels[KEEP_RETURNED_LABEL] === "false") return false;
   // Without a replacement, another replica of the job has taken the concurrency slot of this one.
   const { mode } = spec;
-  const takesTurns = mode.type === "replicated-job" && mode.totalCompletions > mode.maxConcurrent;
-  if (takesTurns && live.length === 0) return false;
+  const isConcurrencyLimited =
+    mode.type === "replicated-job" && mode.totalCompletions > mode.maxConcurrent;
+  if (isConcurrencyLimited && live.length === 0) return false;
   return live.every((task) => task.status.state !== "running");
 }
 

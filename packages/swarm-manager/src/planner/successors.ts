@@ -2,7 +2,7 @@
 // image and the bundles before the gap begins, and an image that cannot be fetched stops nothing. Such a task is a successor.
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { followsCompose, understoodVersion } from "@waggle/swarm-state/internal";
-import { mayStillRun } from "./task-facts.ts";
+import { mayStillRun } from "./task-predicates.ts";
 import { updateConfigOf } from "./updater/update-progress.ts";
 import { mustStopFirst } from "./volumes/own-data.ts";
 

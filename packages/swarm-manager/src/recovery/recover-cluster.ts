@@ -5,7 +5,7 @@ import { interruptMoves } from "../features/volumes/interrupt.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { requireObject } from "../require.ts";
-import { doubtPins, lastWriteOf } from "./doubt-pins.ts";
+import { markPinsUnconfirmed, lastWriteOf } from "./unconfirmed-pins.ts";
 
 /**
  * The nodes that {@link recoverCluster} removes: all other managers, including those that are about to become one or a
@@ -31,7 +31,7 @@ export async function recoverCluster(
 ): Promise<readonly Node[]> {
   const stateAtMs = lastWriteOf(store.view());
   const removed = await becomeOnlyManager(store, self);
-  await doubtPins(store, stateAtMs).catch(throwAsControlError);
+  await markPinsUnconfirmed(store, stateAtMs).catch(throwAsControlError);
   return removed;
 }
 

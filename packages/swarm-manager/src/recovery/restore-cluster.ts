@@ -8,13 +8,13 @@ import {
 } from "@waggle/swarm-state/internal";
 import { deleteNode } from "../authority/node-key.ts";
 import { requireCluster } from "../control/methods/cluster.ts";
-import { writeHalved } from "../internal/write-halved.ts";
+import { writeWithSplitting } from "../internal/write-with-splitting.ts";
 import type { KnownManager } from "../membership/peer-directory.ts";
 import { ifStorable } from "../planner/causes.ts";
-import { isLive, wasAssigned } from "../planner/task-facts.ts";
+import { isLive, wasAssigned } from "../planner/task-predicates.ts";
 import { requireObject } from "../require.ts";
 import { withBackup } from "../rules/backups.ts";
-import { doubtPins, lastWriteOf } from "./doubt-pins.ts";
+import { markPinsUnconfirmed, lastWriteOf } from "./unconfirmed-pins.ts";
 import { becomeOnlyManager } from "./recover-cluster.ts";
 
 /** Options of {@link restoreCluster}. */
@@ -43,7 +43,9 @@ export async function restoreCluster(
   await becomeOnlyManager(store, self);
   const view = store.view();
   const writeEach = <T>(items: readonly T[], write: (tx: Transaction, item: T) => void) =>
-    writeHalved(items, (part) => store.update((tx) => part.forEach((item) => write(tx, item))));
+    writeWithSplitting(items, (part) =>
+      store.update((tx) => part.forEach((item) => write(tx, item))),
+    );
   const tasks = [...view.tasksOfNode(self.nodeId)];
   await writeEach(
     tasks.filter((task) => wasAssigned(task) && !hasEnded(task)),
@@ -58,7 +60,7 @@ export async function restoreCluster(
   await writeEach([...store.view().list("volume")], (tx, volume) => {
     restoreVolume(tx, volume, self.nodeId, volumesOfMs);
   });
-  await doubtPins(store, stateAtMs);
+  await markPinsUnconfirmed(store, stateAtMs);
   // What the state says about the volumes and tasks of a worker is outdated until that worker has connected.
   const ready = [...store.view().list("node")].filter(({ status }) => status.state === "ready");
   if (store.view().count("volume") > 0)

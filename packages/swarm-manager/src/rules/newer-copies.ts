@@ -2,10 +2,10 @@ import type { SurveyedCopy, View, Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
-import { namedNode, nodeArgument, nodeNames } from "./words.ts";
+import { namedNode, nodeArgument, nodeNames } from "./format.ts";
 
 /** Whether a recovery has left it open which copy of the volume counts. */
-export function isInDoubt(volume: Volume): boolean {
+export function isPinUnconfirmed(volume: Volume): boolean {
   return volume.newerNodeId !== undefined || recoveredStateAtMs(volume) !== undefined;
 }
 
@@ -48,7 +48,7 @@ export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId"
 }
 
 /** One line for each copy of a volume whose pin is unconfirmed, and one for the nodes that have not responded. */
-export function surveyLines(view: View, volume: Volume): string[] {
+export function copyScanLines(view: View, volume: Volume): string[] {
   const { copies = [], silentNodeIds = [] } = volume.survey ?? {};
   const backupAtMs = awaitedBackupOf(volume);
   const newer = newerCopiesOf(volume, copies);
@@ -63,7 +63,7 @@ export function surveyLines(view: View, volume: Volume): string[] {
 }
 
 /** The choices that the nodes' responses give a user. Copies from before a move come last, after `others`. */
-export function surveyChoices(
+export function copyScanChoices(
   view: View,
   volume: Volume,
   others: readonly string[] = [],

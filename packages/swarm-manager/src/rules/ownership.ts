@@ -3,7 +3,7 @@ import { ControlError } from "../errors.ts";
 import { hasMembers } from "./stack-members.ts";
 
 /** The state that a user's write is checked against. */
-export interface Scope {
+export interface AccessScope {
   readonly view: View;
   readonly caller: Caller;
 }
@@ -63,7 +63,7 @@ export function requireOwner(caller: Caller | undefined, action: string, spec: A
  * Finds the stack that owns a name. A stack owns the names that begin with its own and `_`. But `a_b_c` is a name of stack
  * `a_b`, not of `a`, if that stack exists or a user has it.
  */
-export function stackOfName({ view, caller }: Scope, name: string): string | undefined {
+export function stackOfName({ view, caller }: AccessScope, name: string): string | undefined {
   for (let at = name.lastIndexOf("_"); at > 0; at = name.lastIndexOf("_", at - 1)) {
     const stack = name.slice(0, at);
     if (ownsStack(caller, stack) || isKnownStack(view, stack)) return stack;
@@ -72,7 +72,7 @@ export function stackOfName({ view, caller }: Scope, name: string): string | und
 }
 
 /** Why the user may not take a name. */
-export function whyForeignName(scope: Scope, name: string): string | undefined {
+export function whyForeignName(scope: AccessScope, name: string): string | undefined {
   const stack = stackOfName(scope, name);
   if (stack === undefined)
     return `does not begin with ${scope.caller.stacks.map((own) => `${own}_`).join(" or ")}`;

@@ -29,7 +29,7 @@ import {
   STANDBY_PAUSE_MS_MIN,
 } from "./limits.ts";
 import { exactTimeText } from "./exact-time.ts";
-import { durationText, namedNode } from "./words.ts";
+import { durationText, namedNode } from "./format.ts";
 
 /** The standby of a volume, for users. */
 export interface StandbyStatus {

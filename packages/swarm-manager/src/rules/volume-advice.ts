@@ -1,21 +1,21 @@
 import { clusterOf, type StandbyCopy, type View, type Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, pathOfPin, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
-import { newerCopiesOf, surveyChoices } from "./newer-copies.ts";
+import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
-import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./words.ts";
+import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./format.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
-export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
+export function recoveryOptions(view: View, volume: Volume, nowMs?: number): string[] {
   const { name, nodeId, partialImportId, newerNodeId } = volume;
-  if (pathOfPin(name) !== undefined) return [waysOfPath(name)];
+  if (pathOfPin(name) !== undefined) return [hostPathAdvice(name)];
   if (newerNodeId !== undefined) return choiceOfCopies(view, volume, newerNodeId);
   const release = isReleasable(view, volume)
     ? [`Give up the data, and start with an empty volume: \`swarm-node volume release ${name}\`.`]
     : [];
   if (awaitedBackupOf(volume) !== undefined) {
     const restore = mayHaveNewerCopy(volume)
-      ? surveyChoices(view, volume, [
+      ? copyScanChoices(view, volume, [
           "Use the backup, without later writes: `swarm-node restore FILE --force`.",
         ])
       : ["Continue the restore: `swarm-node restore FILE --node NODE`.", ...release];
@@ -23,7 +23,7 @@ export function waysOut(view: View, volume: Volume, nowMs?: number): string[] {
   }
   if (unconfirmedSince(volume) !== undefined) {
     const compare = `Compare the copies with \`swarm-node volume ls\`, and choose one: \`swarm-node volume move ${name} NODE --no-copy\`.`;
-    const choices = volume.survey === undefined ? [compare] : surveyChoices(view, volume);
+    const choices = volume.survey === undefined ? [compare] : copyScanChoices(view, volume);
     return [...failoverAdvice(view, volume, nowMs), ...choices];
   }
   if (partialImportId !== undefined)
@@ -99,11 +99,14 @@ export function choiceOfCopies(view: View, { name, nodeId }: Volume, newerId: st
 }
 
 /** How the data of one task get to one node. Only volumes can be moved, so they go to the node of a path. */
-export function howToUnite(view: View, pins: readonly Pick<Volume, "name" | "nodeId">[]): string {
+export function howToColocate(
+  view: View,
+  pins: readonly Pick<Volume, "name" | "nodeId">[],
+): string {
   const paths = pins.filter(({ name }) => pathOfPin(name) !== undefined);
   const target = (paths[0] ?? pins[0])?.nodeId ?? "";
   const stuck = paths.find(({ nodeId }) => nodeId !== target);
-  if (stuck !== undefined) return waysOfPath(stuck.name);
+  if (stuck !== undefined) return hostPathAdvice(stuck.name);
   const moves = pins
     .filter(({ nodeId }) => nodeId !== target)
     .map(({ name }) => `\`swarm-node volume move ${name} ${nodeArgument(view, target)}\``);
@@ -111,7 +114,7 @@ export function howToUnite(view: View, pins: readonly Pick<Volume, "name" | "nod
 }
 
 /** Advice for a host path, which Waggle does not copy. */
-export function waysOfPath(name: string): string {
+export function hostPathAdvice(name: string): string {
   return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;
 }
 

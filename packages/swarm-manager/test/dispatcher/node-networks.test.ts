@@ -3,7 +3,7 @@ import { NETWORK_CHANGES_KEPT_MAX, NETWORK_CHANGES_KEPT_MIN } from "../../src/di
 import { NetworkDirectory } from "../../src/dispatcher/networks/network-directory.ts";
 import { NetworkFeed } from "../../src/dispatcher/networks/network-feed.ts";
 import { NodeNetworks } from "../../src/dispatcher/networks/node-networks.ts";
-import { Participant } from "../../src/dispatcher/networks/participant.ts";
+import { FeedItem } from "../../src/dispatcher/networks/feed-item.ts";
 import { openStore } from "../support/open-store.ts";
 import { idOf } from "../support/samples.ts";
 
@@ -28,7 +28,7 @@ test("a small network keeps few changes, and a large one keeps those of all its 
   const [small, large] = [new NetworkFeed("small"), new NetworkFeed("large")];
   for (let at = 0; at <= NETWORK_CHANGES_KEPT_MIN; at++) small.change(`member/${at}`, undefined);
   expect(small.changesSince(0)).toBeUndefined();
-  const member = new Participant({
+  const member = new FeedItem({
     kind: "member",
     ...{ id: "a", nodeId: "n", host: "10.0.0.1", serviceId: "s" },
     ...{ addresses: [], names: [], ready: true },

@@ -3,7 +3,7 @@ import type { ServiceSpec } from "@waggle/swarm-state";
 import { describe, expect, it } from "vitest";
 import type { ChangePreview, PreviewedTasks, ProposedChange } from "../../src/index.ts";
 import { previewChange } from "../../src/explain/preview-change.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import { refused } from "../support/control.ts";
 import { createIds, idOf } from "../support/samples.ts";
 import { spec, StagedSwarm } from "./staged-swarm.ts";

@@ -24,7 +24,7 @@ import type {
 import { createNodeMonitor } from "../../src/liveness/node-monitor.ts";
 import { createPlannerLoop } from "../../src/loop/planner-loop.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
-import { isLive, mayStillRun } from "../../src/planner/task-facts.ts";
+import { isLive, mayStillRun } from "../../src/planner/task-predicates.ts";
 import { everyMinutes } from "../support/every-minutes.ts";
 import { createFakeGossip } from "../support/fake-gossip.ts";
 import { createManualClock } from "../support/manual-clock.ts";

@@ -1,14 +1,14 @@
 import type { Volume } from "@waggle/swarm-state";
 import { awaitingBackup } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
-import { howToUnite, waysOut } from "../../src/rules/volume-advice.ts";
+import { howToColocate, recoveryOptions } from "../../src/rules/volume-advice.ts";
 import { idOf } from "../support/samples.ts";
 import { StagedSwarm } from "./staged-swarm.ts";
 
 test("a volume is moved to a path of the host, and a path is never moved", async () => {
   const view = (await StagedSwarm.start()).store.view();
   const adviceFor = (name: string): string =>
-    howToUnite(view, [
+    howToColocate(view, [
       { name, nodeId: idOf("a") },
       { name: "web.1:/srv", nodeId: idOf("b") },
     ]);
@@ -33,7 +33,7 @@ test("a copy from before a move comes after a newer copy and the backup", async 
     partialImportId: awaitingBackup(5_000),
     survey: { copies, silentNodeIds: [] },
   };
-  expect(waysOut(view, volume).join(" ")).toMatch(
+  expect(recoveryOptions(view, volume).join(" ")).toMatch(
     /^Use the copy on node b.*Use the backup.*Use the old copy on node a/,
   );
 });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decideNodeLiveness, LIVENESS_DEFAULTS, type NodeFacts } from "../../src/index.ts";
-import { isBackInReach, outOfReachAtMs } from "../../src/liveness/reach.ts";
+import { isBackInReach, outOfReachAtMs } from "../../src/liveness/reachability.ts";
 
 const START = 100_000;
 const facts: NodeFacts = {

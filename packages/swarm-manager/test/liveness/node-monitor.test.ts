@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { createLeaderService, createNodeMonitor, type NodeMonitor } from "../../src/index.ts";
-import { NODES_PER_TURN_MAX } from "../../src/liveness/limits.ts";
+import { NODES_PER_SLICE_MAX } from "../../src/liveness/limits.ts";
 import { createFakeGossip, type FakeGossip } from "../support/fake-gossip.ts";
 import { createManualClock, settle, type ManualClock } from "../support/manual-clock.ts";
 import { change, create, openStore } from "../support/open-store.ts";
@@ -42,7 +42,7 @@ const settled = async () => {
 };
 
 describe("a new leader of many nodes", () => {
-  const words = Array.from({ length: 3 * NODES_PER_TURN_MAX }, (_, at) => `w${at}x`);
+  const words = Array.from({ length: 3 * NODES_PER_SLICE_MAX }, (_, at) => `w${at}x`);
   beforeEach(async () => {
     await create(store, ...words.map((word) => node(word)));
     for (const word of words) gossip.say(idOf(word), "suspect");
@@ -50,7 +50,7 @@ describe("a new leader of many nodes", () => {
 
   test("checks them in several turns, and misses none", async () => {
     monitor.start();
-    expect(clock.timers).toBeLessThanOrEqual(NODES_PER_TURN_MAX + 1);
+    expect(clock.timers).toBeLessThanOrEqual(NODES_PER_SLICE_MAX + 1);
     const sessions = words.slice(1).map((word) => ({ nodeId: idOf(word), sessionId: word }));
     monitor.sessionsAnnounced({ managerId: M1, sessions: sessions.slice(0, -1) });
     await clock.advance(60_000);

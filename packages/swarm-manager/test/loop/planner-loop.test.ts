@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PLANNING_TURN_MS } from "../../src/loop/limits.ts";
+import { PLANNING_SLICE_MS } from "../../src/loop/limits.ts";
 import { createPlannerLoop } from "../../src/loop/planner-loop.ts";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import type { ChangedIds, Plan, PlannedChange, Planner } from "../../src/planner/planner.ts";
@@ -132,7 +132,7 @@ describe("planner loop", () => {
     ["is stopped and started again", true, 0],
   ])("pauses after a long plan, and then %s", async (_name, isRestarted, count) => {
     const slow = createProbe(() => {
-      clock.nowMs += PLANNING_TURN_MS;
+      clock.nowMs += PLANNING_SLICE_MS;
       return { ...nothing, changes: [{ type: "create", group: "a", object: makeTask("a", 1) }] };
     });
     const next = createProbe();

@@ -108,7 +108,7 @@ it.each([
   state.apply(nextPlan());
   expect(state.countBy("task", "service", "small")).toBe(2);
 
-  if (event === "a plan is dropped") queue.lookAgainAt(state.nowMs, nextPlan().changes);
+  if (event === "a plan is dropped") queue.recheckAt(state.nowMs, nextPlan().changes);
   else if (wanted === 0)
     state.apply({
       ...empty,

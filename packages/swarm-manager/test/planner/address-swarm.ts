@@ -12,7 +12,7 @@ import { createControlApi, type FullControlApi, initialiseCluster } from "../../
 import { writePlan } from "../../src/loop/plan-writer.ts";
 import { PlannerQueue } from "../../src/loop/planner-queue.ts";
 import { createPlanners } from "../../src/planner/create-planners.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import { openStore } from "../support/open-store.ts";
 import { createIds, description, idOf, node } from "../support/samples.ts";
 import { createRandom } from "./fixtures.ts";
@@ -84,7 +84,7 @@ export class AddressSwarm {
         continue;
       }
       queue.planned(plan, changed);
-      queue.lookAgainAt(this.nowMs + 100, await writePlan(this.store, plan.changes));
+      queue.recheckAt(this.nowMs + 100, await writePlan(this.store, plan.changes));
     }
     throw new RangeError("the planners do not come to rest");
   }

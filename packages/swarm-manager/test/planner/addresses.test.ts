@@ -2,7 +2,7 @@ import { defaultTaskSpec, hasEnded } from "@waggle/swarm-state";
 import type { EndpointSpec, ServiceSpec } from "@waggle/swarm-state";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { isLive, wasAssigned } from "../../src/planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../src/planner/task-predicates.ts";
 import { change } from "../support/open-store.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";
 import { AddressSwarm, engineNode, smallNetwork } from "./address-swarm.ts";

@@ -3,7 +3,7 @@ import type { Service, ServiceMode, Task, TaskSpec } from "@waggle/swarm-state";
 import { describe, expect, it, vi } from "vitest";
 import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import {
   createIds,
   FakeState,

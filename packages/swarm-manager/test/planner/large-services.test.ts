@@ -11,7 +11,7 @@ import { LiveReplicas } from "../../src/planner/orchestrator/live-replicas.ts";
 import { replicatedMode } from "../../src/planner/modes/replicated.ts";
 import { groupReplicas } from "../../src/planner/replicas.ts";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import {
   createIds,
   FakeState,

@@ -2,7 +2,7 @@ import { defaultTaskSpec } from "@waggle/swarm-state";
 import type { NetworkSpec, Node, NodeDescription, ObjectDraft } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import { change } from "../support/open-store.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";
 import { AddressSwarm, engineNode, smallNetwork } from "./address-swarm.ts";

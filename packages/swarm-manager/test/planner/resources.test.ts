@@ -8,7 +8,7 @@ import {
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
-import { isLive, wasAssigned } from "../../src/planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../src/planner/task-predicates.ts";
 import { FakeState, makeCluster, makeNode, makeService, makeTask, taskSpec } from "./fixtures.ts";
 import { Simulation } from "./simulation.ts";
 

@@ -5,7 +5,7 @@ import { createOrchestrator } from "../../src/planner/orchestrator/orchestrator.
 import type { Planner } from "../../src/planner/planner.ts";
 import { createReaper } from "../../src/planner/reaper.ts";
 import { createScheduler } from "../../src/planner/scheduler/scheduler.ts";
-import { isLive, isUnassigned } from "../../src/planner/task-facts.ts";
+import { isLive, isUnassigned } from "../../src/planner/task-predicates.ts";
 import { createUpdater } from "../../src/planner/updater/updater.ts";
 import { createIds, createRandom } from "./fixtures.ts";
 import type { FakeState } from "./fixtures.ts";

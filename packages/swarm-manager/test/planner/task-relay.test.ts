@@ -2,7 +2,7 @@ import { defaultTaskSpec, STATE_VERSION } from "@waggle/swarm-state";
 import type { Node, ObjectDraft, PortConfig, ServiceSpec, Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { AssignmentSource } from "../../src/dispatcher/assignments.ts";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import { refused } from "../support/control.ts";
 import { follow, ModelAgent } from "../support/model-agent.ts";
 import { idOf, serviceSpec } from "../support/samples.ts";

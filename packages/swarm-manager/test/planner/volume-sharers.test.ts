@@ -1,7 +1,7 @@
 import { defaultServiceSpec, defaultTaskSpec, type View } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { VolumePins } from "../../src/planner/volumes/pins.ts";
-import { sharerFilters } from "../../src/planner/volumes/sharers.ts";
+import { sharerFilters } from "../../src/planner/volumes/shared-volumes.ts";
 
 test("the tasks of a deployment do not each read all its services", () => {
   const specs = Array.from({ length: 100 }, (_, index) => {

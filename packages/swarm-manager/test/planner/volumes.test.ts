@@ -1,7 +1,7 @@
 import { defaultTaskSpec, VOLUMES_FEATURE } from "@waggle/swarm-state";
 import type { Mount, ServiceSpec, TaskSpec } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { isLive } from "../../src/planner/task-facts.ts";
+import { isLive } from "../../src/planner/task-predicates.ts";
 import { spec, StagedSwarm } from "../explain/staged-swarm.ts";
 import { idOf } from "../support/samples.ts";
 

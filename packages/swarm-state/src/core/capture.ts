@@ -17,9 +17,9 @@ interface Part<O extends CoreObject> {
  * All objects at one moment, sorted by kind and id. Can be iterated any number of times.
  *
  * Reading all objects at once would block the event loop. So it copies only their ids at first, and collects the objects
- * step by step. Until it is complete, the store must call {@link Capture.keep} before each change.
+ * step by step. Until it is complete, the store must call {@link SnapshotCapture.keep} before each change.
  */
-export class Capture<O extends CoreObject> implements Iterable<O> {
+export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   readonly counts: Readonly<Record<string, number>>;
   readonly #parts = new Map<string, Part<O>>();
 
@@ -41,10 +41,10 @@ export class Capture<O extends CoreObject> implements Iterable<O> {
 
   /** Collects up to `count` more objects. Returns whether it has all of them. */
   collect(count: number): boolean {
-    let room = count;
+    let remaining = count;
     for (const part of this.#parts.values())
-      for (; part.objects.length < part.ids.length; room -= 1) {
-        if (room === 0) return false;
+      for (; part.objects.length < part.ids.length; remaining -= 1) {
+        if (remaining === 0) return false;
         collectNext(part);
       }
     return true;

@@ -1,7 +1,7 @@
 import { describeValue, isBytes } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
 import { CAPTURED_OBJECTS_PER_ENTRY } from "../limits.ts";
-import { Capture } from "./capture.ts";
+import { SnapshotCapture } from "./capture.ts";
 import { compareKinds, type CoreChange, type CoreObject, type Model } from "./model.ts";
 import { readSnapshot, snapshotOf } from "./snapshot.ts";
 import { HashSum, type StateHash } from "./state-hash.ts";
@@ -17,7 +17,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
   writtenAtMs: number = Number.NEGATIVE_INFINITY;
   readonly #model: Model<O, P>;
   /** States of snapshots that are not complete yet. */
-  readonly #captures = new Set<Capture<O>>();
+  readonly #captures = new Set<SnapshotCapture<O>>();
   #hashSum: HashSum<O>;
 
   constructor(model: Model<O, P>) {
@@ -61,7 +61,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
     const first = this.#model.kinds;
     const used = this.tables.kinds().filter((kind) => this.tables.of(kind).count() > 0);
     const kinds = [...new Set([...first, ...used])].sort((a, b) => compareKinds(first, a, b));
-    const capture = new Capture(this.tables, kinds);
+    const capture = new SnapshotCapture(this.tables, kinds);
     this.#captures.add(capture);
     this.#collect();
     return snapshotOf(capture, { index: this.index, ...position }, this.#model);

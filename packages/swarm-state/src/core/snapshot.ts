@@ -1,7 +1,7 @@
 import { describeValue, isBytes } from "../base/values.ts";
 import { StoreError } from "../errors.ts";
 import { ShapeError } from "../schema/schema.ts";
-import type { Capture } from "./capture.ts";
+import type { SnapshotCapture } from "./capture.ts";
 import type { CoreObject, Model } from "./model.ts";
 import type { SnapshotHeader } from "./snapshot-format.ts";
 import { SnapshotReader } from "./snapshot-reader.ts";
@@ -21,7 +21,7 @@ export interface RestoredState<O extends CoreObject, P> {
 
 /** Encodes the captured state when it is read, any number of times. */
 export function snapshotOf<O extends CoreObject>(
-  capture: Capture<O>,
+  capture: SnapshotCapture<O>,
   position: Omit<SnapshotHeader, "counts">,
   model: Model<O, unknown>,
 ): AsyncIterable<Uint8Array> {

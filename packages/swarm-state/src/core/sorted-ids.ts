@@ -23,7 +23,7 @@ export class SortedIds {
   #chunks: string[][] = [];
   #size = 0;
   /** Increases with every change, so that cursors know when to search again. */
-  #edition = 0;
+  #revision = 0;
 
   get size(): number {
     return this.#size;
@@ -32,7 +32,7 @@ export class SortedIds {
   add(id: string): void {
     const at = Math.max(0, this.#chunkFor(id));
     const chunk = this.#chunks[at];
-    this.#edition += 1;
+    this.#revision += 1;
     this.#size += 1;
     if (chunk === undefined) {
       // Most sets stay small, and `push` would reserve capacity for 17 chunks.
@@ -51,7 +51,7 @@ export class SortedIds {
     const chunk = this.#chunks[at];
     const place = chunk === undefined ? -1 : lowerBound(chunk, id);
     assert(chunk?.[place] === id, "a deleted id exists");
-    this.#edition += 1;
+    this.#revision += 1;
     this.#size -= 1;
     chunk.splice(place, 1);
     if (chunk.length === 0) this.#chunks.splice(at, 1);
@@ -65,11 +65,11 @@ export class SortedIds {
   cursor(): IdCursor {
     let chunk = 0;
     let place = 0;
-    let edition = -1;
+    let revision = -1;
     return {
       after: (last) => {
-        if (edition !== this.#edition) {
-          edition = this.#edition;
+        if (revision !== this.#revision) {
+          revision = this.#revision;
           chunk = Math.max(0, this.#chunkFor(last));
           place = lowerBound(this.#chunks[chunk] ?? [], last);
         }

@@ -11,7 +11,7 @@ interface Event {
 type Listener<E> = (event: E) => unknown;
 
 /** Options of one watch reader. */
-export interface Reading<E> {
+export interface WatchReaderOptions<E> {
   /** Earlier events, which come first. */
   readonly missed?: Iterable<E>;
   /** Returns the part of an event that the reader wants, if any. */
@@ -61,7 +61,7 @@ export class Watchers<E extends Event> {
     missed = [],
     select = (event) => event,
     signal,
-  }: Reading<E> = {}): AsyncIterableIterator<E> {
+  }: WatchReaderOptions<E> = {}): AsyncIterableIterator<E> {
     const queue = new EventQueue<E>(this.#options.eventsMax);
     const offer = (event: E): void => {
       const selected = select(event);

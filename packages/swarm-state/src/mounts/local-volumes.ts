@@ -3,7 +3,7 @@ import type { TaskSpec } from "../objects/task-spec.ts";
 import type { Task } from "../objects/task.ts";
 import type { TemplateTask } from "../templates/context.ts";
 import { TemplateError } from "../templates/errors.ts";
-import { createExpander, SOME_NODE } from "../templates/spec-templates.ts";
+import { createExpander, SAMPLE_NODE } from "../templates/spec-templates.ts";
 
 /** Label that controls pinning. On a service, `true` pins its local volumes and `false` ignores pins. On a mount's volume, `false` exempts that volume. */
 export const PIN_VOLUMES_LABEL = "waggle.pin-volumes";
@@ -67,7 +67,7 @@ export function localVolumesOf(task: VolumeUser): readonly string[] {
 function steadyName(task: VolumeUser, source: string): string {
   const [one, other] = ["0".repeat(25), "1".repeat(25)];
   try {
-    const name = createExpander({ ...task, id: one, nodeId: one }, SOME_NODE)(source);
+    const name = createExpander({ ...task, id: one, nodeId: one }, SAMPLE_NODE)(source);
     const again = createExpander({ ...task, id: other, nodeId: other }, OTHER_NODE)(source);
     return name === again ? name : "";
   } catch (error) {

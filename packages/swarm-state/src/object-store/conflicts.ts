@@ -1,7 +1,7 @@
 import { SLOTS } from "./limits.ts";
 
 /** The read set and write set of a transaction. Each object, index key and whole kind is hashed to a slot. A collision only causes an unnecessary retry. */
-export interface Footprint {
+export interface ReadWriteSet {
   /** Log index of the state that the transaction read. */
   readonly base: number;
   /** See `Catalog.layout`. */
@@ -12,7 +12,7 @@ export interface Footprint {
   readonly writes: readonly number[];
 }
 
-/** {@link Conflicts} in a snapshot. */
+/** {@link ConflictDetector} in a snapshot. */
 export interface SavedConflicts {
   readonly changedAt: readonly (readonly [slot: number, index: number])[];
   readonly layout: number;
@@ -20,7 +20,7 @@ export interface SavedConflicts {
 }
 
 /** Decides whether a transaction commits (optimistic concurrency control). It runs no application code, so all members decide alike. */
-export class Conflicts {
+export class ConflictDetector {
   /** Log index of the last write, by slot. */
   readonly #changedAt: Map<number, number>;
   /** All writers since `#layoutSince` had this layout. */
@@ -34,14 +34,14 @@ export class Conflicts {
   }
 
   /** Whether all that the transaction has read is unchanged. */
-  isCurrent({ base, layout, reads, searched }: Footprint): boolean {
+  isCurrent({ base, layout, reads, searched }: ReadWriteSet): boolean {
     const isUnchanged = (slot: number): boolean => (this.#changedAt.get(slot) ?? 0) <= base;
     // A writer with other indexes does not name the keys that this one reads. Then each write to the kind counts.
     const areKeysNamed = layout === this.#layout && this.#layoutSince <= base;
     return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
   }
 
-  note(index: number, { layout, writes }: Footprint): void {
+  note(index: number, { layout, writes }: ReadWriteSet): void {
     for (const slot of writes) this.#changedAt.set(slot, index);
     if (layout === this.#layout) return;
     this.#layout = layout;

@@ -1,12 +1,12 @@
 import { orTimeout, withResolvers } from "../base/promises.ts";
 import type { Entry } from "./formats.ts";
-import { GIVE_WAY_ATTEMPTS, GIVE_WAY_MS } from "./limits.ts";
+import { STARVATION_ATTEMPTS, STARVATION_BACKOFF_MS } from "./limits.ts";
 import type { StoreClock } from "./options.ts";
 
-// Reduces retries under contention. This is only an optimization: `Conflicts` alone decides which transactions commit.
+// Reduces retries under contention. This is only an optimization: `ConflictDetector` alone decides which transactions commit.
 
 /** Queues the transactions of one member so that they do not conflict with each other. */
-export class Lines {
+export class TransactionQueues {
   /** For each slot, a promise that resolves when the last transaction writing it finishes. */
   readonly #last = new Map<number, Promise<void>>();
 
@@ -36,7 +36,7 @@ interface Favoured {
 }
 
 /** Prevents starvation. The leader learns of each write first, so it would win every race for a contended object. All members see failed attempts in the log, and back off in favour of the transaction that has failed most often. */
-export class RightOfWay {
+export class StarvationGuard {
   readonly #clock: StoreClock;
   #favoured: Favoured | undefined;
 
@@ -46,7 +46,7 @@ export class RightOfWay {
 
   /** Records whether an attempt committed. Call it for each log entry. */
   observe({ attempt, reads, searched }: Entry, tookEffect: boolean): void {
-    if (attempt < GIVE_WAY_ATTEMPTS || attempt <= (this.#current()?.attempt ?? 0)) return;
+    if (attempt < STARVATION_ATTEMPTS || attempt <= (this.#current()?.attempt ?? 0)) return;
     this.#favoured?.end();
     this.#favoured = undefined;
     if (tookEffect) return;
@@ -61,18 +61,19 @@ export class RightOfWay {
   }
 
   /** Returns something to wait for, if the entry would make the favoured transaction fail again. */
-  giveWay({ attempt, writes }: Entry): Promise<unknown> | undefined {
+  backOff({ attempt, writes }: Entry): Promise<unknown> | undefined {
     const favoured = this.#current();
     if (favoured === undefined || attempt > favoured.attempt) return undefined;
     if (!writes.some((slot) => favoured.reads.has(slot))) return undefined;
-    return orTimeout(this.#clock, GIVE_WAY_MS, favoured.ended);
+    return orTimeout(this.#clock, STARVATION_BACKOFF_MS, favoured.ended);
   }
 
   /** Returns the favoured transaction. Its priority expires, because it may have given up, and also ends if the clock jumps back. */
   #current(): Favoured | undefined {
     if (this.#favoured === undefined) return undefined;
     const { sinceMs, attempt } = this.#favoured;
-    if (Math.abs(this.#clock.now() - sinceMs) >= attempt * GIVE_WAY_MS) this.#favoured = undefined;
+    if (Math.abs(this.#clock.now() - sinceMs) >= attempt * STARVATION_BACKOFF_MS)
+      this.#favoured = undefined;
     return this.#favoured;
   }
 }

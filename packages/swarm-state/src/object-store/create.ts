@@ -5,13 +5,13 @@ import { Watchers } from "../core/watch.ts";
 import { StoreError } from "../errors.ts";
 import { checkMethods, checkOptions, checkText, wrongArgument } from "./arguments.ts";
 import { Catalog } from "./catalog.ts";
-import { Conflicts } from "./conflicts.ts";
-import { RightOfWay } from "./contention.ts";
+import { ConflictDetector } from "./conflicts.ts";
+import { StarvationGuard } from "./contention.ts";
 import { decodeEntry } from "./formats.ts";
-import { History } from "./history.ts";
+import { EventHistory } from "./history.ts";
 import type { Kinds } from "./kinds.ts";
 import { HISTORY_EVENTS_DEFAULT } from "./limits.ts";
-import { LogCall, type Verdict } from "./log-call.ts";
+import { LogCall, type ApplyOutcome } from "./log-call.ts";
 import type { ObjectStoreOptions, StoreClock } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
 import { ReleaseCheck } from "./release-check.ts";
@@ -19,7 +19,7 @@ import { ObjectState } from "./state.ts";
 import type { Log, ObjectEvent, ObjectStore, Updated, WaitOptions, WatchOptions } from "./store.ts";
 import { printError, systemClock } from "./system.ts";
 import type { RowTransaction } from "./transaction.ts";
-import { Updates } from "./updates.ts";
+import { TransactionRunner } from "./updates.ts";
 import { RowView } from "./view.ts";
 
 /**
@@ -36,11 +36,11 @@ class RowStore {
   readonly #catalog: Catalog;
   readonly #clock: StoreClock;
   readonly #state: ObjectState;
-  readonly #rightOfWay: RightOfWay;
+  readonly #rightOfWay: StarvationGuard;
   readonly #pendingRows: PendingRows;
-  readonly #updates: Updates;
+  readonly #updates: TransactionRunner;
   readonly #watchers: Watchers<ObjectEvent>;
-  readonly #history: History;
+  readonly #history: EventHistory;
   #log: Log | undefined;
 
   constructor(options: ObjectStoreOptions<Kinds>) {
@@ -57,9 +57,9 @@ class RowStore {
     const report = (error: unknown): void => this.#watchers.report(error);
     this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
-    this.#rightOfWay = new RightOfWay(clock);
+    this.#rightOfWay = new StarvationGuard(clock);
     this.#pendingRows = new PendingRows(this.#catalog, this.#state, clock);
-    this.#updates = new Updates({
+    this.#updates = new TransactionRunner({
       catalog: this.#catalog,
       state: this.#state,
       clock,
@@ -68,7 +68,7 @@ class RowStore {
       releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
     });
     this.#watchers = new Watchers({ eventsMax: watchEventsMax, onListenerError: onError });
-    this.#history = new History(watchEventsMax);
+    this.#history = new EventHistory(watchEventsMax);
   }
 
   connect(log: Log): void {
@@ -121,7 +121,7 @@ class RowStore {
     return this.#watchers.subscribe(listener);
   }
 
-  apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): Verdict[] {
+  apply(entries: readonly { readonly index: number; readonly data: Uint8Array }[]): ApplyOutcome[] {
     return entries.map(({ index, data }) => this.#apply(index, data));
   }
 
@@ -135,14 +135,14 @@ class RowStore {
 
   async restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     await this.#state.restore(index, chunks, (saved) => {
-      this.#state.conflicts = new Conflicts(saved);
+      this.#state.conflicts = new ConflictDetector(saved);
       this.#state.migrationChanges += 1;
       this.#publish({ index, changes: [], restored: true }, 0);
     });
     await this.#pendingRows.ended;
   }
 
-  #apply(index: number, data: Uint8Array): Verdict {
+  #apply(index: number, data: Uint8Array): ApplyOutcome {
     const state = this.#state;
     state.checkEntry(index, data);
     const entry = decodeEntry(index, data);

@@ -6,7 +6,7 @@ import { PLAIN_VALUES_MAX, TRANSACTION_BYTES_MAX, TRANSACTION_CHANGES_MAX } from
 import { freezePlain } from "../schema/plain.ts";
 import { fail, isPlain } from "../schema/schema.ts";
 import type { Catalog } from "./catalog.ts";
-import type { Footprint, SavedConflicts } from "./conflicts.ts";
+import type { ReadWriteSet, SavedConflicts } from "./conflicts.ts";
 import type { StoredObject } from "./kinds.ts";
 import type { Put, Row } from "./row.ts";
 
@@ -16,7 +16,7 @@ const VERSION = 1;
 const HEADER = [...MAGIC, VERSION];
 
 /** A transaction in the log. */
-export interface Entry extends Footprint {
+export interface Entry extends ReadWriteSet {
   /** Counts from 1. */
   readonly attempt: number;
   readonly nowMs: number;

@@ -2,7 +2,7 @@ import { HISTORY_BYTES_MAX } from "./limits.ts";
 import type { ObjectEvent } from "./store.ts";
 
 /** The newest events, for watches that resume. */
-export class History {
+export class EventHistory {
   readonly #eventsMax: number;
   /** By a running number, from `#first`. */
   readonly #kept = new Map<number, { readonly event: ObjectEvent; readonly bytes: number }>();

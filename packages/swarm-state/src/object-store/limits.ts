@@ -17,10 +17,10 @@ export const LOG_GRACE_MS = 1_000;
 export const SLOTS = 16_384;
 
 /** Failed attempts of a transaction after which other transactions back off in its favour. */
-export const GIVE_WAY_ATTEMPTS = 3;
+export const STARVATION_ATTEMPTS = 3;
 
 /** Maximum backoff per failed attempt, so the total grows until it is long enough for a slow member. */
-export const GIVE_WAY_MS = 20;
+export const STARVATION_BACKOFF_MS = 20;
 
 /** Issues of a validator that an error names. Its `cause` has all. */
 export const SHOWN_ISSUES_MAX = 5;

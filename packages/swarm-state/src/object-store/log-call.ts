@@ -9,7 +9,7 @@ import type { StoreClock } from "./options.ts";
 import type { Log, WaitOptions } from "./store.ts";
 
 /** The result of `apply` for an entry. */
-export type Verdict = "committed" | "conflict" | "ignored";
+export type ApplyOutcome = "committed" | "conflict" | "ignored";
 
 /** Performs the waits of one `update` or `read` under a shared deadline. Its errors say whether the state may have changed. */
 export class LogCall {

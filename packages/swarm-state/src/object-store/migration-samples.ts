@@ -1,5 +1,5 @@
 // Detects nondeterministic migrations. Two runs in one process do not reveal a dependency on the time or the machine, so members publish hashes of some migrated values and compare them.
-import { InOrder } from "../core/in-order.ts";
+import { CursorIterable } from "../core/cursor-iterable.ts";
 import type { TableReader } from "../core/table.ts";
 import { MIGRATED } from "./catalog.ts";
 import { hashOf } from "./conflicts.ts";
@@ -16,7 +16,7 @@ export const SAMPLES = "$samples";
 type Sample = readonly [key: number, result: number];
 
 export function migratedRows(table: TableReader<Row>): Iterable<Row> {
-  return new InOrder<Row>(table, () => table.keyed(...MIGRATED));
+  return new CursorIterable<Row>(table, () => table.keyed(...MIGRATED));
 }
 
 /** Returns a row that contradicts the published samples, or else the change that adds ours. */

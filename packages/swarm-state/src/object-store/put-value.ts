@@ -1,7 +1,7 @@
 import { changedPaths, lacksPart, shallowCopy } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { checkTransforms } from "./repeated-transforms.ts";
-import type { Source } from "./rewrite.ts";
+import type { RewriteSource } from "./rewrite.ts";
 import type { Steps } from "./steps.ts";
 import { checkDroppedFields, keepUnknownFields } from "./unknown-fields.ts";
 
@@ -10,7 +10,7 @@ export interface PutCall {
   readonly rules: KindRules;
   readonly subject: string;
   readonly input: unknown;
-  readonly source: Source | undefined;
+  readonly source: RewriteSource | undefined;
 }
 
 /** Computes the value that a `put` stores. The schema runs once, unless a stored field might be lost or transformed again. */

@@ -2,7 +2,7 @@ import type { Path } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 
 /** The stored value from which the input of a `put` may be derived. */
-export interface Source {
+export interface RewriteSource {
   readonly value: unknown;
   /** Whether the `put` replaces it. Otherwise it may be copied to a new id. */
   readonly isReplaced: boolean;
@@ -14,7 +14,7 @@ export interface Source {
 export interface Rewrite {
   readonly rules: KindRules;
   readonly subject: string;
-  readonly source: Source;
+  readonly source: RewriteSource;
   readonly input: unknown;
   readonly output: unknown;
   /** The parts of the input that the schema has changed or removed. */

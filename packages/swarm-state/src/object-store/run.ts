@@ -1,10 +1,10 @@
-import { Writes } from "../core/writes.ts";
+import { WriteSet } from "../core/write-set.ts";
 import { StoreError } from "../errors.ts";
 import type { Catalog } from "./catalog.ts";
 import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
 import type { Entry } from "./formats.ts";
 import { OBJECTS_MAX, RUNS_WITHOUT_PROGRESS_MAX } from "./limits.ts";
-import { Reads } from "./reads.ts";
+import { ReadSet } from "./read-set.ts";
 import type { Row } from "./row.ts";
 import { type Journal, RowTransaction } from "./transaction.ts";
 import { publishUnique, UNIQUE } from "./unique-indexes.ts";
@@ -12,15 +12,18 @@ import { Validations } from "./validations.ts";
 import type { Rows } from "./view.ts";
 
 /** The function of a transaction. */
-export type Write<T> = (tx: RowTransaction) => T;
+export type TransactionFunction<T> = (tx: RowTransaction) => T;
 
 /** One call of the user's function. */
-export interface Run<T> {
+export interface TransactionRun<T> {
   /** The resulting log entry. It has no changes if the function threw. */
   readonly entry: Entry;
   readonly outcome: { readonly result: T } | { readonly error: unknown };
   /** Set while schemas are running. After `answered`, call `resume` if the entry is current. */
-  readonly paused?: { readonly answered: Promise<unknown>; readonly resume: () => Run<T> };
+  readonly paused?: {
+    readonly answered: Promise<unknown>;
+    readonly resume: () => TransactionRun<T>;
+  };
 }
 
 /** The inputs of a transaction run. */
@@ -30,17 +33,20 @@ export interface RunSetup extends Pick<Entry, "attempt" | "nowMs"> {
 }
 
 /** Runs `write` against the committed state without changing it. After asynchronous validation finishes, only its writes are replayed, because it may have generated IDs. The function itself reruns if it needs a validation result: to read its own write, or to catch an error. */
-export function runTransaction<T>(write: Write<T>, setup: RunSetup): Run<T> {
+export function runTransaction<T>(
+  write: TransactionFunction<T>,
+  setup: RunSetup,
+): TransactionRun<T> {
   const validations = new Validations();
   let mostAnswered = -1;
   let stalls = 0;
-  const start = (): Run<T> => {
-    const journal: Journal = { reads: new Reads(), validations, calls: [], answered: 0 };
+  const start = (): TransactionRun<T> => {
+    const journal: Journal = { reads: new ReadSet(), validations, calls: [], answered: 0 };
     const run = runOnce(write, setup, journal);
     if (validations.running.length === 0) return run;
     if (journal.answered <= mostAnswered) stalls += 1;
     mostAnswered = Math.max(mostAnswered, journal.answered);
-    const resume = (): Run<T> => {
+    const resume = (): TransactionRun<T> => {
       const repeated = repeatWrites(setup, journal);
       if ("error" in repeated.outcome) {
         return stalls < RUNS_WITHOUT_PROGRESS_MAX
@@ -55,9 +61,9 @@ export function runTransaction<T>(write: Write<T>, setup: RunSetup): Run<T> {
   return start();
 }
 
-function repeatWrites(setup: RunSetup, journal: Journal): Run<void> {
+function repeatWrites(setup: RunSetup, journal: Journal): TransactionRun<void> {
   journal.reads.clearPending();
-  const write: Write<void> = (tx) => {
+  const write: TransactionFunction<void> = (tx) => {
     for (const call of journal.calls) call(tx);
     if (!journal.reads.isInterrupted) return;
     throw new StoreError(
@@ -68,11 +74,15 @@ function repeatWrites(setup: RunSetup, journal: Journal): Run<void> {
   return runOnce(write, setup, { ...journal, calls: [] });
 }
 
-function runOnce<T>(write: Write<T>, setup: RunSetup, journal: Journal): Run<T> {
-  const writes = new Writes(setup.committed.tables, ({ kind, id }) => `${kind}/${id}`);
+function runOnce<T>(
+  write: TransactionFunction<T>,
+  setup: RunSetup,
+  journal: Journal,
+): TransactionRun<T> {
+  const writes = new WriteSet(setup.committed.tables, ({ kind, id }) => `${kind}/${id}`);
   try {
     const result = writes.run(write, new RowTransaction(setup, writes, journal));
-    if (writes.changes.some(({ type }) => type === "create")) checkRoom(setup.committed);
+    if (writes.changes.some(({ type }) => type === "create")) checkObjectLimit(setup.committed);
     return { entry: entryOf(writes.changes, journal.reads, setup), outcome: { result } };
   } catch (error) {
     // An interrupted transaction keeps its slots, and so its place in line.
@@ -84,7 +94,7 @@ function runOnce<T>(write: Write<T>, setup: RunSetup, journal: Journal): Run<T> 
   }
 }
 
-function entryOf(written: Writes<Row>["changes"], reads: Reads, setup: RunSetup): Entry {
+function entryOf(written: WriteSet<Row>["changes"], reads: ReadSet, setup: RunSetup): Entry {
   const { catalog, committed, attempt, nowMs } = setup;
   const slots = new Set<number>();
   const kinds: string[] = [];
@@ -120,7 +130,7 @@ function entryOf(written: Writes<Row>["changes"], reads: Reads, setup: RunSetup)
   };
 }
 
-function checkRoom({ tables }: Rows): void {
+function checkObjectLimit({ tables }: Rows): void {
   const count = tables.kinds().reduce((sum, kind) => sum + tables.of(kind).count(), 0);
   if (count >= OBJECTS_MAX)
     throw new StoreError("too-large", `the store is full with ${count} objects; delete some`);

@@ -1,13 +1,13 @@
 import { CommittedState } from "../core/committed.ts";
 import type { Catalog } from "./catalog.ts";
-import { Conflicts, type SavedConflicts } from "./conflicts.ts";
+import { ConflictDetector, type SavedConflicts } from "./conflicts.ts";
 import { type Entry, modelOf } from "./formats.ts";
 import { type Row, written } from "./row.ts";
 import type { ObjectChange } from "./store.ts";
 
 /** The replicated state of an object store, identical on all members. */
 export class ObjectState extends CommittedState<Row, SavedConflicts> {
-  conflicts: Conflicts = new Conflicts();
+  conflicts: ConflictDetector = new ConflictDetector();
   /** Grows whenever objects may have been migrated. Local to this member. */
   migrationChanges = 0;
   readonly #catalog: Catalog;

@@ -1,17 +1,17 @@
 import { indexEntry } from "../core/table.ts";
-import type { Writes } from "../core/writes.ts";
+import type { WriteSet } from "../core/write-set.ts";
 import { isStoreError, StoreError } from "../errors.ts";
 import { SHORT_TEXT_MAX } from "../limits.ts";
 import { isPlain } from "../schema/schema.ts";
 import { checkOptions, checkText, wrongArgument } from "./arguments.ts";
 import type { Catalog } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";
-import type { Reads } from "./reads.ts";
-import type { Source } from "./rewrite.ts";
+import type { ReadSet } from "./read-set.ts";
+import type { RewriteSource } from "./rewrite.ts";
 import { Row, written } from "./row.ts";
 import type { Expected } from "./store.ts";
 import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
-import type { Answer, Validations } from "./validations.ts";
+import type { ValidationOutcome, Validations } from "./validations.ts";
 import { type Rows, RowView } from "./view.ts";
 
 /** The version of an object whose entry has no log index yet. */
@@ -19,7 +19,7 @@ const UNCOMMITTED = -1;
 
 /** The record of one run of a transaction function. */
 export interface Journal {
-  readonly reads: Reads;
+  readonly reads: ReadSet;
   readonly validations: Validations;
   /** Its writes, which can be replayed once their validation has finished. */
   readonly calls: ((tx: RowTransaction) => unknown)[];
@@ -31,14 +31,14 @@ export interface Journal {
 export class RowTransaction extends RowView {
   readonly nowMs: number;
   readonly #catalog: Catalog;
-  readonly #writes: Writes<Row>;
+  readonly #writes: WriteSet<Row>;
   readonly #committed: Rows;
   readonly #journal: Journal;
-  readonly #reads: Reads;
+  readonly #reads: ReadSet;
 
   constructor(
     { catalog, committed, nowMs }: { catalog: Catalog; committed: Rows; nowMs: number },
-    writes: Writes<Row>,
+    writes: WriteSet<Row>,
     journal: Journal,
   ) {
     super(catalog, { tables: writes.tables, index: committed.index }, journal.reads);
@@ -99,7 +99,7 @@ export class RowTransaction extends RowView {
     kind: string,
     before: Row | undefined,
     expected: Expected | undefined,
-  ): Source | undefined {
+  ): RewriteSource | undefined {
     let row = before ?? this.#reads.lastOf(kind);
     if (row !== undefined && this.#reads.isPending(row))
       row = this.#committed.tables.of(kind).get(row.id);
@@ -109,7 +109,7 @@ export class RowTransaction extends RowView {
     return { value: row.shown.value, isReplaced: before !== undefined, wasRead };
   }
 
-  #store(kind: string, id: string, { take }: Answer): void {
+  #store(kind: string, id: string, { take }: ValidationOutcome): void {
     const rules = this.#catalog.rulesOf(kind);
     const before = this.#writes.tables.of(kind).get(id);
     if (take === undefined) this.#reads.addPending(kind, id);

@@ -82,10 +82,10 @@ function* findUnknown(
     if (field !== undefined) return field;
   }
   // Other fields are no valid input, for example because a transform has changed their type.
-  const mended = withParts(stored, rejected, input);
-  const reparsed = yield* rules.probe(subject, mended);
+  const repaired = withParts(stored, rejected, input);
+  const reparsed = yield* rules.probe(subject, repaired);
   return fields.find((path) =>
-    reparsed === undefined ? loses(input, output, path) : loses(mended, reparsed, path),
+    reparsed === undefined ? loses(input, output, path) : loses(repaired, reparsed, path),
   );
 }
 

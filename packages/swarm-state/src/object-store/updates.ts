@@ -2,30 +2,30 @@ import { checkedTime } from "../core/options.ts";
 import { StoreError } from "../errors.ts";
 import { TRANSACTIONS_IN_FLIGHT_MAX } from "../limits.ts";
 import type { Catalog } from "./catalog.ts";
-import { Lines, type RightOfWay } from "./contention.ts";
+import { TransactionQueues, type StarvationGuard } from "./contention.ts";
 import { encodeEntry } from "./formats.ts";
 import type { LogCall } from "./log-call.ts";
 import type { StoreClock } from "./options.ts";
 import type { PendingRows } from "./pending-rows.ts";
 import type { ReleaseCheck } from "./release-check.ts";
-import { type Run, runTransaction, type Write } from "./run.ts";
+import { type TransactionRun, runTransaction, type TransactionFunction } from "./run.ts";
 import type { ObjectState } from "./state.ts";
 import type { Updated } from "./store.ts";
 
-/** Dependencies of {@link Updates}. */
+/** Dependencies of {@link TransactionRunner}. */
 export interface UpdatePorts {
   readonly catalog: Catalog;
   readonly state: ObjectState;
   readonly clock: StoreClock;
-  readonly rightOfWay: RightOfWay;
+  readonly rightOfWay: StarvationGuard;
   readonly pendingRows: PendingRows;
   readonly releaseCheck: ReleaseCheck;
 }
 
 /** Runs each transaction against this member's state, and retries it until its entry commits without a conflict. */
-export class Updates {
+export class TransactionRunner {
   readonly #ports: UpdatePorts;
-  readonly #lines = new Lines();
+  readonly #lines = new TransactionQueues();
   #pending = 0;
   #isWriting = false;
 
@@ -39,7 +39,7 @@ export class Updates {
       throw new StoreError("misuse", `${method}() cannot be called inside a transaction: use tx`);
   }
 
-  async update<T>(write: Write<T>, call: LogCall): Promise<Updated<T>> {
+  async update<T>(write: TransactionFunction<T>, call: LogCall): Promise<Updated<T>> {
     this.assertOutside("update");
     if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
@@ -69,7 +69,11 @@ export class Updates {
     return this.#ports.pendingRows.ended !== undefined || this.#ports.releaseCheck.isDue();
   }
 
-  async #commit<T>(write: Write<T>, first: Run<T>, call: LogCall): Promise<Updated<T>> {
+  async #commit<T>(
+    write: TransactionFunction<T>,
+    first: TransactionRun<T>,
+    call: LogCall,
+  ): Promise<Updated<T>> {
     const { state, rightOfWay } = this.#ports;
     /** Whether this member has applied all that was committed before the call. */
     let isUpToDate = false;
@@ -84,7 +88,7 @@ export class Updates {
       }
       if (run.paused !== undefined) continue;
       const { entry } = run;
-      const otherFirst = rightOfWay.giveWay(entry);
+      const otherFirst = rightOfWay.backOff(entry);
       if (otherFirst !== undefined) {
         await call.waitFor(otherFirst);
       } else if (entry.changes.length > 0) {
@@ -102,13 +106,13 @@ export class Updates {
     }
   }
 
-  #run<T>(write: Write<T>, attempt: number): Run<T> {
+  #run<T>(write: TransactionFunction<T>, attempt: number): TransactionRun<T> {
     const { catalog, state, clock } = this.#ports;
     const nowMs = checkedTime(clock.now());
     return this.#inside(() => runTransaction(write, { catalog, committed: state, attempt, nowMs }));
   }
 
-  #inside<T>(run: () => Run<T>): Run<T> {
+  #inside<T>(run: () => TransactionRun<T>): TransactionRun<T> {
     this.#isWriting = true;
     try {
       return run();
@@ -126,7 +130,7 @@ export class Updates {
   }
 }
 
-function settle<T>({ outcome }: Run<T>, index: number): Updated<T> {
+function settle<T>({ outcome }: TransactionRun<T>, index: number): Updated<T> {
   if ("error" in outcome) throw outcome.error;
   return { result: outcome.result, index };
 }

@@ -3,7 +3,7 @@ import { type PutCall, valueOf } from "./put-value.ts";
 import { runSteps } from "./steps.ts";
 
 /** The validation result of a `put`. */
-export interface Answer {
+export interface ValidationOutcome {
   /** Returns the value to store, or throws why there is none. Unset while the schema is running. */
   take?: () => unknown;
 }
@@ -12,9 +12,11 @@ export interface Answer {
 export class Validations {
   /** One for each schema that is still running. They never reject. */
   readonly running: Promise<unknown>[] = [];
-  #bySubject: Map<string, { readonly call: PutCall; readonly answer: Answer }[]> | undefined;
+  #bySubject:
+    | Map<string, { readonly call: PutCall; readonly answer: ValidationOutcome }[]>
+    | undefined;
 
-  answerTo(given: PutCall): Answer {
+  answerTo(given: PutCall): ValidationOutcome {
     if (!given.rules.isAsync) {
       const input = shallowCopy(given.input);
       const value = runSteps(valueOf(given));
@@ -32,7 +34,7 @@ export class Validations {
     const call = { ...given, input: deepCopy(given.input) };
     const value = runSteps(valueOf({ ...given, input: deepCopy(given.input) }));
     if (!(value instanceof Promise)) return { take: () => value };
-    const answer: Answer = {};
+    const answer: ValidationOutcome = {};
     this.running.push(
       value.then(
         (result: unknown) => (answer.take = () => result),

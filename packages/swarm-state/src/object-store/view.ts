@@ -1,4 +1,4 @@
-import { InOrder } from "../core/in-order.ts";
+import { CursorIterable } from "../core/cursor-iterable.ts";
 import type { IdCursor } from "../core/sorted-ids.ts";
 import type { TableReader } from "../core/table.ts";
 import type { PerKind } from "../core/tables.ts";
@@ -121,7 +121,7 @@ function inRange(
   checkText("prefix", prefix);
   checkText("after", after);
   const start = (): IdCursor => withPrefix(ids(), prefix);
-  return new InOrder({ get }, start, after >= prefix ? after : justBefore(prefix));
+  return new CursorIterable({ get }, start, after >= prefix ? after : justBefore(prefix));
 }
 
 function withPrefix(ids: IdCursor, prefix: string): IdCursor {

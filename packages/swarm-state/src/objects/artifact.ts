@@ -67,7 +67,7 @@ export function imageCopyOf({
  * Repositories in a node's Engine that mark the images which the node has pulled itself, and so may remove. The tag is the
  * digest in the registry, without `sha256:`. `copied` marks an image of which the managers have a copy.
  */
-export const IMAGE_MARKS: { readonly pulled: string; readonly copied: string } = {
+export const IMAGE_MARKER_REPOSITORIES: { readonly pulled: string; readonly copied: string } = {
   pulled: `${STORED_IMAGE_HOST}/registry/pulled`,
   copied: `${STORED_IMAGE_HOST}/registry/copied`,
 };

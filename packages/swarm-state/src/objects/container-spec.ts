@@ -74,7 +74,7 @@ export interface Privileges {
 }
 
 /** An explicitly chosen SIGTERM, which overrides the image's stop signal. Stored specs use `SIGTERM` as their default, so an explicit choice needs another spelling. Engines and all releases ignore the case of signal names. */
-export const CHOSEN_SIGTERM = "SIGterm";
+export const EXPLICIT_SIGTERM = "SIGterm";
 
 /** The state version from which a spec can have an {@link ImageCopy}. */
 export const IMAGE_COPY_SINCE = 11;
@@ -103,7 +103,7 @@ export interface ContainerSpec {
   /** The digest of a folder in the managers' image store: the working directory of a process. A relative `dir` is inside it. */
   readonly bundle?: string | undefined;
   readonly user: string;
-  /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link CHOSEN_SIGTERM}. */
+  /** Empty, or the default `SIGTERM`: the image's signal, or else SIGTERM. See {@link EXPLICIT_SIGTERM}. */
   readonly stopSignal: string;
   /** Time between the stop signal and SIGKILL. Default 10 000. */
   readonly stopGracePeriodMs: number;

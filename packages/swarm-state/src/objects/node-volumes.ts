@@ -15,7 +15,7 @@ export interface NodeVolume {
   readonly isMounted?: boolean | undefined;
 }
 
-/** The named volumes of a node. Sizes change all the time, so managers ask for them; see `DataAccess`. */
+/** The named volumes of a node. Sizes change all the time, so managers ask for them; see `NodeDataAccess`. */
 export interface NodeVolumes {
   readonly items: readonly NodeVolume[];
   /** The node has more volumes than it may report. */

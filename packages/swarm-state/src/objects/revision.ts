@@ -1,5 +1,5 @@
 import { LIST_ITEMS_MAX } from "../limits.ts";
-import { list, optional, prepared, record } from "../schema/composites.ts";
+import { list, optional, prevalidated, record } from "../schema/composites.ts";
 import { flag, oneOf } from "../schema/scalars.ts";
 import type { Schema } from "../schema/schema.ts";
 import type { FileReference, FileTarget } from "./container-spec.ts";
@@ -73,7 +73,7 @@ const files = listOf(
 );
 
 /** Schema of {@link StackService}. `read` returns a frozen copy, which the store does not check again. */
-export const stackServiceSchema: Schema<StackService> = prepared(
+export const stackServiceSchema: Schema<StackService> = prevalidated(
   record<StackService>({
     spec: serviceSpecSchema,
     networks: listOf(

@@ -30,7 +30,7 @@ export interface VolumeStore {
 }
 
 /** A copy store that receives no more copies. It is deleted at the recorded time, or later if it may then hold the only remaining copy. */
-export interface EarlierStore extends VolumeStore {
+export interface RetiredCopyStore extends VolumeStore {
   readonly untilMs: number;
   /** The instant of its last recorded copy. Absent if an earlier release has retired the copy store. */
   readonly lastAtMs?: number | undefined;
@@ -116,7 +116,7 @@ export interface VolumeStandby {
   readonly copy?: StandbyCopy | undefined;
   readonly problem?: StandbyProblem | undefined;
   /** Retired copy stores, oldest first. */
-  readonly earlier?: readonly EarlierStore[] | undefined;
+  readonly earlier?: readonly RetiredCopyStore[] | undefined;
   readonly transfers?: readonly StoreTransfer[] | undefined;
   /** Copy stores that are pending deletion. */
   readonly obsolete?: readonly VolumeStore[] | undefined;
@@ -136,7 +136,7 @@ export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySett
   keepMs: optional(count, since),
 });
 
-const earlierSchema = record<EarlierStore>({
+const earlierSchema = record<RetiredCopyStore>({
   ...storeFields,
   untilMs: number(),
   lastAtMs: optional(number(), { since: MOMENTS_SINCE }),

@@ -112,7 +112,7 @@ export function shared<T extends object>(schema: Schema<T>): Schema<T> {
 }
 
 /** A part of an object that is too large to validate in one time slice. `read` also freezes and measures the copy, so a transaction that writes the object need not inspect it again. */
-export function prepared<T extends object>(schema: Schema<T>): Schema<T> {
+export function prevalidated<T extends object>(schema: Schema<T>): Schema<T> {
   const part = shared(schema);
   return {
     ...part,

@@ -14,7 +14,7 @@ export interface TarVisitor {
  * Validates a tar stream and passes it on unchanged, except for trailing zeros. The end-of-archive marker is emitted only after the source ends without an error, so no reader mistakes a truncated archive for a complete one.
  * @throws TaskAccessError `invalid-argument` if it is not an archive, is damaged, or has no end marker.
  */
-export async function* wholeArchive(
+export async function* validateArchiveStream(
   archive: AsyncIterable<Uint8Array>,
   visitor: TarVisitor = {},
 ): AsyncGenerator<Uint8Array> {

@@ -8,7 +8,7 @@ const SCANNED_BYTES_PER_STEP = 2;
  * Limits the time and memory of templates. It counts steps and not milliseconds, so all nodes get the same result. Call it
  * before the work. Each method throws TemplateError `too-large`.
  */
-export class Budget {
+export class TemplateBudget {
   readonly #stepsMax: number;
   #steps = 0;
   #depth = 0;

@@ -1,7 +1,7 @@
 import type { Labels } from "../objects/fields.ts";
 import { fullNameOf, replicaNumber, type Task } from "../objects/task.ts";
 import { toBytes } from "./bytes.ts";
-import type { Group, Value } from "./values.ts";
+import type { CompositeValue, Value } from "./values.ts";
 
 /** The node fields available to templates. */
 export interface TemplateNode {
@@ -17,7 +17,7 @@ export type TemplateTask = Pick<
 >;
 
 /** The value of `.`, with the fields in Docker's order. */
-export function contextOf(task: TemplateTask, node: TemplateNode): Group {
+export function contextOf(task: TemplateTask, node: TemplateNode): CompositeValue {
   const { service, nodeId } = task;
   const root = struct({
     Service: struct({ ID: task.serviceId, Name: service.name, Labels: mapOf(service.labels) }),
@@ -35,7 +35,7 @@ export function contextOf(task: TemplateTask, node: TemplateNode): Group {
   return { ...root, kind: "pointer" };
 }
 
-function struct(fields: Readonly<Record<string, string | Group>>): Group {
+function struct(fields: Readonly<Record<string, string | CompositeValue>>): CompositeValue {
   const entries = new Map<string, Value>();
   for (const [name, value] of Object.entries(fields)) {
     entries.set(name, typeof value === "string" ? toBytes(value) : value);
@@ -44,15 +44,15 @@ function struct(fields: Readonly<Record<string, string | Group>>): Group {
 }
 
 /** The tasks of a service share the object with its labels. */
-const maps = new WeakMap<Labels, Group>();
+const maps = new WeakMap<Labels, CompositeValue>();
 
-function mapOf(labels: Labels): Group {
+function mapOf(labels: Labels): CompositeValue {
   const known = maps.get(labels);
   if (known !== undefined) return known;
   const sorted = Object.entries(labels)
     .map(([name, value]) => [toBytes(name), toBytes(value)] as const)
     .sort(([a], [b]) => (a < b ? -1 : 1));
-  const map: Group = { kind: "map", entries: new Map(sorted) };
+  const map: CompositeValue = { kind: "map", entries: new Map(sorted) };
   maps.set(labels, map);
   return map;
 }

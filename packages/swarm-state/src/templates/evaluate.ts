@@ -1,4 +1,4 @@
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import type { Bytes } from "./bytes.ts";
 import { invalid, TemplateError, withLine } from "./errors.ts";
 import { print } from "./format.ts";
@@ -11,7 +11,7 @@ export interface EvaluateOptions {
   /** The value of `.` and `$`. */
   readonly data: Value;
   readonly functions: Functions;
-  readonly budget: Budget;
+  readonly budget: TemplateBudget;
 }
 
 /** Evaluates a template as Go's `text/template` does with the option `missingkey=error`. @throws TemplateError */
@@ -34,13 +34,13 @@ type Jump = "break" | "continue" | undefined;
 
 class Run {
   readonly #template: Template;
-  readonly #budget: Budget;
+  readonly #budget: TemplateBudget;
   #variables: Variable[] = [];
   #output = "";
   /** The place of the current action in the source. */
   offset = 0;
 
-  constructor(template: Template, budget: Budget) {
+  constructor(template: Template, budget: TemplateBudget) {
     this.#template = template;
     this.#budget = budget;
   }

@@ -1,11 +1,11 @@
 import { defaultServiceSpec, defaultTaskSpec } from "../defaults.ts";
-import { Budget } from "./budget.ts";
+import { TemplateBudget } from "./budget.ts";
 import { type Bytes, toBytes, toText } from "./bytes.ts";
 import { contextOf, type TemplateNode, type TemplateTask } from "./context.ts";
 import { TemplateError } from "./errors.ts";
 import { evaluate } from "./evaluate.ts";
 import { FUNCTIONS, lookup } from "./functions.ts";
-import { expanderWithin, SOME_NODE, someTaskOf } from "./spec-templates.ts";
+import { expanderWithin, SAMPLE_NODE, sampleTaskOf } from "./spec-templates.ts";
 
 /** The data available to a secret or config template. */
 export interface FileTemplateOptions {
@@ -22,7 +22,7 @@ export interface FileTemplateOptions {
  */
 export function expandFileTemplate(source: string, options: FileTemplateOptions): string {
   const { task, node, contentOf } = options;
-  const budget = new Budget();
+  const budget = new TemplateBudget();
   budget.step(task.spec.container.env.length);
   const variableOf = variablesOf(task, expanderWithin(budget, task, node));
   return evaluateFile(source, { task, node, budget }, (kind, name) => {
@@ -55,9 +55,11 @@ function variablesOf(
  * @throws TemplateError `invalid`, `too-large`.
  */
 export function checkFileTemplate(source: string): void {
-  const task = someTaskOf(defaultServiceSpec({ name: "s", task: defaultTaskSpec({ image: "" }) }));
+  const task = sampleTaskOf(
+    defaultServiceSpec({ name: "s", task: defaultTaskSpec({ image: "" }) }),
+  );
   try {
-    evaluateFile(source, { task, node: SOME_NODE, budget: new Budget() }, () => "1");
+    evaluateFile(source, { task, node: SAMPLE_NODE, budget: new TemplateBudget() }, () => "1");
   } catch (error) {
     if (!(error instanceof TemplateError) || error.code !== "bad-value") throw error;
   }
@@ -65,7 +67,11 @@ export function checkFileTemplate(source: string): void {
 
 function evaluateFile(
   source: Bytes,
-  { task, node, budget }: Omit<FileTemplateOptions, "contentOf"> & { readonly budget: Budget },
+  {
+    task,
+    node,
+    budget,
+  }: Omit<FileTemplateOptions, "contentOf"> & { readonly budget: TemplateBudget },
   find: (kind: "env" | "secret" | "config", name: string) => Bytes,
 ): Bytes {
   const functions = new Map(FUNCTIONS);

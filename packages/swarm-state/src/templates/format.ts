@@ -1,8 +1,8 @@
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import { type Bytes, characterOf, charactersOf, hex, isAscii } from "./bytes.ts";
 import { invalid } from "./errors.ts";
 import { quote } from "./quoting.ts";
-import { type Group, isGroup, isInteger, typeOf, type Value } from "./values.ts";
+import { type CompositeValue, isGroup, isInteger, typeOf, type Value } from "./values.ts";
 
 /** One `%` of a format, e.g. `%-8.3[2]s`. */
 interface Directive {
@@ -35,7 +35,7 @@ const BASES: Readonly<Partial<Record<string, readonly [number, string]>>> = {
 };
 
 /** Go's `fmt.Sprint`: a space between two values, unless one is a string. */
-export function print(values: readonly Value[], budget: Budget): Bytes {
+export function print(values: readonly Value[], budget: TemplateBudget): Bytes {
   let text = "";
   let isAfterString = true;
   for (const value of values) {
@@ -47,7 +47,7 @@ export function print(values: readonly Value[], budget: Budget): Bytes {
 }
 
 /** Go's `fmt.Sprintf`. As there, arguments that do not fit the format are noted in the result. */
-export function printf(pattern: Bytes, values: readonly Value[], budget: Budget): Bytes {
+export function printf(pattern: Bytes, values: readonly Value[], budget: TemplateBudget): Bytes {
   let text = "";
   let next = 0;
   let hasPositions = false;
@@ -72,7 +72,10 @@ export function printf(pattern: Bytes, values: readonly Value[], budget: Budget)
 }
 
 /** @throws TemplateError `invalid` for the parts of Go's formats that are not supported. */
-export function parseFormat(pattern: Bytes, budget: Budget): readonly (Bytes | Directive)[] {
+export function parseFormat(
+  pattern: Bytes,
+  budget: TemplateBudget,
+): readonly (Bytes | Directive)[] {
   const parts: (Bytes | Directive)[] = [];
   let end = 0;
   for (let at = pattern.indexOf("%"); at >= 0; at = pattern.indexOf("%", end)) {
@@ -102,7 +105,7 @@ export function parseFormat(pattern: Bytes, budget: Budget): readonly (Bytes | D
   return [...parts, pattern.slice(end)];
 }
 
-function format(value: Value, directive: Directive, budget: Budget): Bytes {
+function format(value: Value, directive: Directive, budget: TemplateBudget): Bytes {
   const { verb, width, precision } = directive;
   budget.step();
   budget.copy(width + (precision ?? 0));
@@ -124,14 +127,18 @@ function format(value: Value, directive: Directive, budget: Budget): Bytes {
   return `%!${verb}(${withType(value, directive, budget)})`;
 }
 
-function withType(value: Value, directive: Directive, budget: Budget): Bytes {
+function withType(value: Value, directive: Directive, budget: TemplateBudget): Bytes {
   if (value === null) return "<nil>";
   if (isGroup(value)) throw invalid("printf has more arguments than directives");
   const verb = isInteger(value) ? "d" : "v";
   return `${typeOf(value)}=${format(value, { ...directive, verb }, budget)}`;
 }
 
-function formatGroup({ kind, entries }: Group, directive: Directive, budget: Budget): Bytes {
+function formatGroup(
+  { kind, entries }: CompositeValue,
+  directive: Directive,
+  budget: TemplateBudget,
+): Bytes {
   const hasNames = directive.verb === "v" && directive.flags.includes("+");
   const items = [...entries].map(([name, value]) => {
     const text = format(value, directive, budget);

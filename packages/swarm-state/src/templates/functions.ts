@@ -1,4 +1,4 @@
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import type { Bytes } from "./bytes.ts";
 import { invalid, TemplateError } from "./errors.ts";
 import { print, printf } from "./format.ts";
@@ -10,7 +10,7 @@ export interface TemplateFunction {
   readonly takes: readonly [number, number];
   /** The call ends at the first argument with this truth value, which is its result. Later ones are not evaluated. */
   readonly endsAt?: boolean;
-  readonly call: (values: readonly Value[], budget: Budget) => Value;
+  readonly call: (values: readonly Value[], budget: TemplateBudget) => Value;
 }
 
 export type Functions = ReadonlyMap<string, TemplateFunction>;
@@ -63,7 +63,7 @@ function comparison(test: (a: Value, b: Value) => boolean): TemplateFunction {
 }
 
 function escaping(escape: (bytes: Bytes) => Bytes): TemplateFunction {
-  const call = (values: readonly Value[], budget: Budget): Bytes => {
+  const call = (values: readonly Value[], budget: TemplateBudget): Bytes => {
     const text = print(values.map(shown), budget);
     budget.scan(text.length);
     return escape(text);
@@ -108,7 +108,7 @@ function slice([item = null, start = 0n, end]: readonly Value[]): Bytes {
   return bytes.slice(positionOf(start, to), to);
 }
 
-function join(values: readonly Value[], budget: Budget): Bytes {
+function join(values: readonly Value[], budget: TemplateBudget): Bytes {
   const [separator = "", ...parts] = values.map(stringOf);
   budget.copy(separator.length * parts.length);
   return parts.join(separator);

@@ -1,5 +1,5 @@
 import { TEMPLATE_VARIABLES_MAX } from "../limits.ts";
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import { type Bytes, toText } from "./bytes.ts";
 import { invalid, TemplateError } from "./errors.ts";
 import { parseFormat } from "./format.ts";
@@ -34,9 +34,9 @@ type Term =
   | { readonly kind: "pipeline"; readonly pipeline: Pipeline };
 
 /** The state of a parser. */
-export interface Parsing {
+export interface ParserState {
   readonly scanner: Scanner;
-  readonly budget: Budget;
+  readonly budget: TemplateBudget;
   readonly functions: Functions;
   /** The variables that are in scope. */
   readonly variables: Bytes[];
@@ -58,7 +58,7 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map([
 ]);
 
 /** Reads up to the end of the action or parenthesis. Only `range` has two variables. @throws TemplateError */
-export function parsePipeline(parsing: Parsing, variablesMax = 1): Pipeline {
+export function parsePipeline(parsing: ParserState, variablesMax = 1): Pipeline {
   const { scanner } = parsing;
   parsing.budget.step();
   scanner.skipSpace();
@@ -83,7 +83,7 @@ function hasOperand(scanner: Scanner): boolean {
   return !scanner.sees(CLOSE) && !scanner.sees(PIPE);
 }
 
-function parseCommand(parsing: Parsing, isPiped: boolean): Command {
+function parseCommand(parsing: ParserState, isPiped: boolean): Command {
   const { scanner } = parsing;
   if (!hasOperand(scanner)) throw invalid("a value is missing");
   const head = parseOperand(parsing);
@@ -106,7 +106,7 @@ function parseCommand(parsing: Parsing, isPiped: boolean): Command {
   return { head, args };
 }
 
-function parseOperand(parsing: Parsing): Operand {
+function parseOperand(parsing: ParserState): Operand {
   const { scanner, budget } = parsing;
   budget.step();
   const term = parseTerm(parsing);
@@ -124,7 +124,7 @@ function parseOperand(parsing: Parsing): Operand {
 }
 
 /** Stays in front of a dot, because it may start a field. */
-function parseTerm(parsing: Parsing): Term {
+function parseTerm(parsing: ParserState): Term {
   const { scanner, budget, functions } = parsing;
   const value = scanner.literal();
   if (value !== undefined) return { kind: "literal", value };
@@ -145,7 +145,7 @@ function parseTerm(parsing: Parsing): Term {
   return { kind: "function", name, definition };
 }
 
-function requireVariable({ variables, budget }: Parsing, name: Bytes): Bytes {
+function requireVariable({ variables, budget }: ParserState, name: Bytes): Bytes {
   budget.copy(name.length * variables.length);
   if (variables.includes(name)) return name;
   throw invalid(`variable ${nameOf(name)} is not defined`);

@@ -1,8 +1,8 @@
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import type { Bytes } from "./bytes.ts";
 import { invalid, withLine } from "./errors.ts";
 import type { Functions } from "./functions.ts";
-import { nameOf, parsePipeline, type Parsing, type Pipeline } from "./parse-pipeline.ts";
+import { nameOf, parsePipeline, type ParserState, type Pipeline } from "./parse-pipeline.ts";
 import { Scanner } from "./scanner.ts";
 
 /** Texts and actions. `offset` is the place of an action in the source. */
@@ -27,7 +27,7 @@ export interface Template {
   readonly defined: ReadonlyMap<Bytes, Body>;
 }
 
-interface Scope extends Parsing {
+interface Scope extends ParserState {
   readonly defined: Map<Bytes, Body>;
   /** The names in `defined` whose bodies have more than spaces. */
   readonly filled: Set<Bytes>;
@@ -39,7 +39,11 @@ const KEYWORD =
   /[ \t\r\n]*(?:if|with|range|else|end|break|continue|define|block|template)(?![\w\x80-\xff])(?=[\s.|(}])/y;
 
 /** Reads a template in Go's language. @throws TemplateError */
-export function parseTemplate(source: Bytes, functions: Functions, budget: Budget): Template {
+export function parseTemplate(
+  source: Bytes,
+  functions: Functions,
+  budget: TemplateBudget,
+): Template {
   const scanner = new Scanner(source, budget);
   const defined = new Map<Bytes, Body>();
   const scope = {

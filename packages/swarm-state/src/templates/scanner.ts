@@ -1,4 +1,4 @@
-import type { Budget } from "./budget.ts";
+import type { TemplateBudget } from "./budget.ts";
 import { type Bytes, decode, toText } from "./bytes.ts";
 import { invalid, type TemplateError } from "./errors.ts";
 import { unquote } from "./quoting.ts";
@@ -18,10 +18,10 @@ const EXCERPT_BYTES = 12;
 /** Reads the source of a template from left to right. Its methods throw TemplateError. */
 export class Scanner {
   readonly #source: Bytes;
-  readonly #budget: Budget;
+  readonly #budget: TemplateBudget;
   offset = 0;
 
-  constructor(source: Bytes, budget: Budget) {
+  constructor(source: Bytes, budget: TemplateBudget) {
     budget.copy(source.length);
     this.#source = source;
     this.#budget = budget;

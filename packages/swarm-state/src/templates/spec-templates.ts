@@ -1,7 +1,7 @@
 import { HOSTNAME_STEPS_MAX, LONG_TEXT_MAX } from "../limits.ts";
 import type { ContainerSpec } from "../objects/container-spec.ts";
 import type { ServiceSpec } from "../objects/service.ts";
-import { Budget } from "./budget.ts";
+import { TemplateBudget } from "./budget.ts";
 import { isAscii, toBytes, toText } from "./bytes.ts";
 import { contextOf, type TemplateNode, type TemplateTask } from "./context.ts";
 import { TemplateError } from "./errors.ts";
@@ -16,7 +16,7 @@ const EXCERPT_LENGTH = 60;
 const SOME_ID = "0".repeat(25);
 
 /** A sample node for validating templates. */
-export const SOME_NODE: TemplateNode = {
+export const SAMPLE_NODE: TemplateNode = {
   hostname: "n".repeat(63),
   os: "linux",
   architecture: "x86_64",
@@ -27,11 +27,11 @@ export const SOME_NODE: TemplateNode = {
  * one limit of steps. It throws TemplateError.
  */
 export function createExpander(task: TemplateTask, node: TemplateNode): (text: string) => string {
-  return expanderWithin(new Budget(), task, node);
+  return expanderWithin(new TemplateBudget(), task, node);
 }
 
 export function expanderWithin(
-  budget: Budget,
+  budget: TemplateBudget,
   task: TemplateTask,
   node: TemplateNode,
 ): (text: string) => string {
@@ -67,7 +67,11 @@ export function taskHostname(task: TemplateTask, node: TemplateNode): string {
 }
 
 function expandHostname(task: TemplateTask, node: TemplateNode): string {
-  return expanderWithin(new Budget(HOSTNAME_STEPS_MAX), task, node)(task.spec.container.hostname);
+  return expanderWithin(
+    new TemplateBudget(HOSTNAME_STEPS_MAX),
+    task,
+    node,
+  )(task.spec.container.hostname);
 }
 
 /**
@@ -106,7 +110,7 @@ function tryAsTemplates(
   texts: readonly string[],
   tolerates: (error: TemplateError) => boolean,
 ): Map<string, string> {
-  const task = someTaskOf(listing(spec, texts));
+  const task = sampleTaskOf(listing(spec, texts));
   const messages = new Map<string, string>();
   const attempt = (text: string, run: () => string): void => {
     try {
@@ -116,8 +120,8 @@ function tryAsTemplates(
       messages.set(text, error.message);
     }
   };
-  attempt(spec.task.container.hostname, () => expandHostname(task, SOME_NODE));
-  const expand = createExpander(task, SOME_NODE);
+  attempt(spec.task.container.hostname, () => expandHostname(task, SAMPLE_NODE));
+  const expand = createExpander(task, SAMPLE_NODE);
   for (const text of texts) attempt(text, () => expand(text));
   return messages;
 }
@@ -128,7 +132,7 @@ function listing(spec: ServiceSpec, templates: readonly string[]): ServiceSpec {
 }
 
 /** Creates a sample task for validating templates. */
-export function someTaskOf({ name, labels, task, mode }: ServiceSpec): TemplateTask {
+export function sampleTaskOf({ name, labels, task, mode }: ServiceSpec): TemplateTask {
   const slot = mode.type === "global" || mode.type === "global-job" ? 0 : 1;
   const service = { name, labels };
   return { id: SOME_ID, serviceId: SOME_ID, nodeId: SOME_ID, service, slot, spec: task };

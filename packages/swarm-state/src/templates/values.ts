@@ -1,15 +1,15 @@
 import type { Bytes } from "./bytes.ts";
 
 /** A value of a template. A `bigint` is Go's `int`, and a `number` its `uint8`, which `index` takes from a string. */
-export type Value = Bytes | bigint | number | boolean | null | Group;
+export type Value = Bytes | bigint | number | boolean | null | CompositeValue;
 
 /** Values by name: a struct, a pointer to a struct, or a map with sorted keys. */
-export interface Group {
+export interface CompositeValue {
   readonly kind: "struct" | "pointer" | "map";
   readonly entries: ReadonlyMap<Bytes, Value>;
 }
 
-export function isGroup(value: Value): value is Group {
+export function isGroup(value: Value): value is CompositeValue {
   return typeof value === "object" && value !== null;
 }
 

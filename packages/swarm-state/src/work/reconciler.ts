@@ -2,7 +2,7 @@ import type { Change, View } from "../store.ts";
 import type { BackoffRange } from "./backoff.ts";
 
 /** The lane and priority with which a key is queued. */
-export interface Place {
+export interface QueuePosition {
   /** Each lane has its own limit of keys that run at the same time. */
   readonly lane: string;
   /** 0, 1, 2 and so on. Within a lane, a lower rank runs first. */
@@ -26,7 +26,7 @@ export interface Reconciler {
   /** For changes outside of the state: call `add` with their keys. Returns a function that ends the calls. */
   watch?(add: (key: string) => void): () => void;
   /** Default: one lane, in the order in which the keys became due. */
-  placeOf?(key: string, view: View): Place;
+  placeOf?(key: string, view: View): QueuePosition;
   /** The shortest delay before a run, so that one run handles many changes. Default: none. */
   spacingMs?(): number;
   /** Keys of one lane that run at the same time. Default: any number. */

@@ -1,20 +1,20 @@
 import type { ChangeEvent, SwarmStore } from "../store.ts";
-import { Turns } from "../turns.ts";
+import { TimeSlicer } from "./time-slicer.ts";
 import { startTimer, type Timers } from "../base/abort.ts";
 import { backoffMs, type BackoffRange } from "./backoff.ts";
-import type { Place, Reconciler } from "./reconciler.ts";
+import type { QueuePosition, Reconciler } from "./reconciler.ts";
 
 const DEFAULT_RETRY: BackoffRange = { minMs: 1_000, maxMs: 10_000 };
-const DEFAULT_PLACE: Place = { lane: "", rank: 0 };
+const DEFAULT_PLACE: QueuePosition = { lane: "", rank: 0 };
 
 /** The longest timer. JavaScript timers end at 2³¹ ms, so a key that is due later runs early. */
 const TIMER_MS_MAX = 3_600_000;
 
 /** Time for which a queue starts runs without returning to the event loop. */
-const TURN_MS = 5;
+const SLICE_MS = 5;
 
 /** A key whose last run has failed. */
-export interface Failure {
+export interface ReconcileFailure {
   readonly key: string;
   readonly error: unknown;
   /** Failed runs in a row. */
@@ -27,7 +27,7 @@ export interface WorkQueueOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly clock: Timers & { now(): number };
   /** Called after each failed run. Must not throw. */
-  readonly onFailure: (failure: Failure) => void;
+  readonly onFailure: (failure: ReconcileFailure) => void;
 }
 
 interface Lane {
@@ -51,9 +51,9 @@ export class WorkQueue {
   /** The set in a lane that holds each waiting key. */
   readonly #waiting = new Map<string, Set<string>>();
   readonly #running = new Map<string, { isAddedAgain: boolean; abort: AbortController }>();
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new Map<string, ReconcileFailure>();
   readonly #workers = new Set<Promise<void>>();
-  readonly #turns: Turns;
+  readonly #slicer: TimeSlicer;
   readonly #subscriptions: (() => void)[];
   #cancelResync: (() => void) | undefined;
   #dispatching: Promise<void> | undefined;
@@ -64,14 +64,14 @@ export class WorkQueue {
     this.#reconciler = reconciler;
     this.#options = options;
     const nextTurn = (call: () => void): (() => void) => startTimer(clock, 0, call);
-    this.#turns = new Turns({ now: () => clock.now(), nextTurn }, TURN_MS);
+    this.#slicer = new TimeSlicer({ now: () => clock.now(), nextTurn }, SLICE_MS);
     this.#subscriptions = [store.subscribe((event) => this.#changed(event))];
     if (reconciler.watch) this.#subscriptions.push(reconciler.watch((key) => this.add(key)));
     this.#resync();
   }
 
   /** The keys whose last run has failed. */
-  get failures(): readonly Failure[] {
+  get failures(): readonly ReconcileFailure[] {
     return [...this.#failures.values()];
   }
 
@@ -90,7 +90,7 @@ export class WorkQueue {
     for (const { cancel } of this.#planned.values()) cancel();
     for (const { abort } of this.#running.values()) abort.abort();
     this.#cancelResync?.();
-    this.#turns.stop();
+    this.#slicer.stop();
     await Promise.all(this.#workers);
   }
 
@@ -150,7 +150,7 @@ export class WorkQueue {
   /** Puts all due keys into their lanes before any of them runs, so that their ranks count. */
   async #dispatch(): Promise<void> {
     for (const key of this.#due) {
-      const pause = this.#turns.pause();
+      const pause = this.#slicer.pause();
       if (pause !== undefined) await pause;
       if (this.#isStopped) return;
       this.#due.delete(key);
@@ -184,7 +184,7 @@ export class WorkQueue {
     lane.workers++;
     for (;;) {
       // Without a pause, the run starts in this call. So its time counts before the next worker starts.
-      const pause = this.#turns.pause();
+      const pause = this.#slicer.pause();
       if (pause !== undefined) await pause;
       const keys = lane.waiting.find((each) => each !== undefined && each.size > 0);
       const [key] = keys ?? [];

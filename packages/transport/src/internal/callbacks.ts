@@ -1,6 +1,6 @@
 import { isTransportError, TransportError, type TransportErrorCode } from "../errors.ts";
 import type { BindOptions, Connection, Datagram } from "../transport.ts";
-import { isThenable } from "./mistakes.ts";
+import { isThenable } from "./argument-checks.ts";
 
 /** Error codes that indicate a bug in the caller. Other codes come from the network or the peer, and a callback may let them propagate. */
 const CALLER_CODES: readonly TransportErrorCode[] = [
@@ -23,7 +23,7 @@ export function warn(source: object, what: string, error: unknown): void {
 }
 
 /** Passes an accepted connection to the user's callback. If that throws or rejects, the connection is destroyed. */
-export function handOver<C extends Connection>(
+export function deliverConnection<C extends Connection>(
   connection: C,
   onConnection: (connection: C) => void,
 ): void {

@@ -2,7 +2,7 @@ import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
 import { assert } from "../internal/assert.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
-import { requireSize } from "../internal/require-room.ts";
+import { requireSize } from "../internal/size-checks.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { ConnectionEnd, Fabric } from "./fabric.ts";
 import { MemoryPipe } from "./pipe.ts";

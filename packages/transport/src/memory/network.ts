@@ -1,4 +1,4 @@
-import { isThenable, mistake, requireMethods } from "../internal/mistakes.ts";
+import { isThenable, invalidValueError, requireMethods } from "../internal/argument-checks.ts";
 import { resolveLimits } from "../options.ts";
 import type { Transport } from "../transport.ts";
 import type { Fabric } from "./fabric.ts";
@@ -100,10 +100,10 @@ class Network implements MemoryNetwork {
 
 function checkVerdict(isUp: boolean): boolean {
   if (!isThenable(isUp)) return isUp;
-  throw mistake("isUp must return true or false", isUp);
+  throw invalidValueError("isUp must return true or false", isUp);
 }
 
 function checkNumber(name: string, value: number): number {
   if (Number.isFinite(value)) return value;
-  throw mistake(`${name} must return a number`, value);
+  throw invalidValueError(`${name} must return a number`, value);
 }

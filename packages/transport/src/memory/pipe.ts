@@ -1,6 +1,6 @@
 import type { TransportError } from "../errors.ts";
 import type { FrameQueue } from "../internal/frame-queue.ts";
-import { requireRoom } from "../internal/require-room.ts";
+import { requireQueueCapacity } from "../internal/size-checks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { OUTBOUND_BYTES_HIGH_WATER } from "../limits.ts";
 import type { Fabric } from "./fabric.ts";
@@ -19,7 +19,7 @@ export class MemoryPipe {
 
   /** Sends a copy of the frame. Resolves when few enough bytes are in transit. */
   async send(frame: Uint8Array): Promise<void> {
-    requireRoom(this.#bytes, frame, this.#ends.fabric.limits.outboundBytesMax);
+    requireQueueCapacity(this.#bytes, frame, this.#ends.fabric.limits.outboundBytesMax);
     this.#bytes += frame.length;
     // `slice` of a Buffer would not copy.
     this.#post({ kind: "frame", frame: new Uint8Array(frame), arrived: false });

@@ -1,11 +1,11 @@
 import { type Address, formatAddress } from "../address.ts";
-import { deliver, handOver } from "../internal/callbacks.ts";
+import { deliver, deliverConnection } from "../internal/callbacks.ts";
 import { dialAborted } from "../internal/failures.ts";
-import { requireType } from "../internal/mistakes.ts";
+import { requireType } from "../internal/argument-checks.ts";
 import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { TransportError } from "../errors.ts";
-import { requireSize } from "../internal/require-room.ts";
+import { requireSize } from "../internal/size-checks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
@@ -61,7 +61,7 @@ export class MemoryTransport implements Transport {
       const onConnection = options.onConnection.bind(options);
       const taken = this.#take(this.#fabric.listeners, options.address, (connection) => {
         this.#adopt(connection);
-        handOver(connection, onConnection);
+        deliverConnection(connection, onConnection);
       });
       return this.#own({ address: taken }, () => this.#fabric.listeners.release(taken));
     });

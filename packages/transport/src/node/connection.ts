@@ -4,7 +4,7 @@ import type { Frame } from "../framing/decode.ts";
 import { FrameKind } from "../framing/encode.ts";
 import { connectionBroke, connectionClosed } from "../internal/failures.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
-import { requireRoom, requireSize } from "../internal/require-room.ts";
+import { requireQueueCapacity, requireSize } from "../internal/size-checks.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
 import type { Connection } from "../transport.ts";
 import type { FramedSocket, FramedSocketHandler } from "./framed-socket.ts";
@@ -53,7 +53,7 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     const { frameBytesMax, outboundBytesMax } = this.#settings.limits;
     requireSize("frame", frame, frameBytesMax);
     if (this.#state !== "open") throw this.#reason ?? connectionClosed(this.remote);
-    requireRoom(this.#socket.outboundBytes, frame, outboundBytesMax);
+    requireQueueCapacity(this.#socket.outboundBytes, frame, outboundBytesMax);
     if (!this.#socket.write(FrameKind.data, frame)) await this.#socket.drained();
   }
 

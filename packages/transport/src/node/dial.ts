@@ -10,12 +10,12 @@ import { FramedSocket } from "./framed-socket.ts";
 import { performHandshake } from "./handshake.ts";
 import { KEEP_ALIVE_DELAY_MS } from "./limits.ts";
 import type { NodeSettings } from "./options.ts";
-import type { CreateConnection, DialWire } from "./wire.ts";
+import type { CreateConnection, DialLayer } from "./socket-layer.ts";
 
 /** Connects and performs the handshakes. If anything fails, the socket is destroyed before this rejects. */
 export async function dialNode<C extends NodeConnection>(
   to: Address,
-  wire: DialWire<C>,
+  wire: DialLayer<C>,
   settings: NodeSettings,
   options: DialOptions,
 ): Promise<C> {
@@ -69,7 +69,7 @@ export async function dialNode<C extends NodeConnection>(
 function identify<C extends NodeConnection>(
   framed: FramedSocket,
   socket: Socket,
-  wire: DialWire<C>,
+  wire: DialLayer<C>,
 ): CreateConnection<C> {
   try {
     return wire.identify(socket, framed.remote);

@@ -9,7 +9,7 @@ import type { NodeConnection } from "./connection.ts";
 import type { FramedSocket } from "./framed-socket.ts";
 import { CONTROL_BYTES_MAX } from "./limits.ts";
 import type { NodeSettings } from "./options.ts";
-import type { CreateConnection } from "./wire.ts";
+import type { CreateConnection } from "./socket-layer.ts";
 
 const unprintable = /[^\x20-\x7e]/g;
 

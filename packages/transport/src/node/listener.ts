@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import type { Address } from "../address.ts";
 import { TransportError } from "../errors.ts";
-import { BySource } from "../internal/by-source.ts";
-import { handOver } from "../internal/callbacks.ts";
-import { requireType } from "../internal/mistakes.ts";
+import { FairQueue } from "../internal/fair-queue.ts";
+import { deliverConnection } from "../internal/callbacks.ts";
+import { requireType } from "../internal/argument-checks.ts";
 import type { Listener } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
@@ -11,7 +11,7 @@ import { receive } from "./handshake.ts";
 import { unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
 import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
-import type { ListenOptionsOf, ListenWire } from "./wire.ts";
+import type { ListenOptionsOf, ListenLayer } from "./socket-layer.ts";
 
 /** Counters of a transport's listeners. */
 export interface ListenerCounters {
@@ -32,7 +32,7 @@ export interface ListenerHost<C extends NodeConnection> {
 /** Listens on TCP. Resolves with the actual port. */
 export async function listenNode<C extends NodeConnection>(
   host: ListenerHost<C>,
-  wire: ListenWire<C>,
+  wire: ListenLayer<C>,
   options: ListenOptionsOf<C>,
 ): Promise<Listener> {
   requireType(options.onConnection, "onConnection", "function");
@@ -46,15 +46,15 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
   address: Address;
 
   readonly #host: ListenerHost<C>;
-  readonly #wire: ListenWire<C>;
+  readonly #wire: ListenLayer<C>;
   readonly #onConnection: (connection: C) => void;
   readonly #frameBytesMax: number;
-  readonly #pending = new BySource<Socket>();
+  readonly #pending = new FairQueue<Socket>();
   #open = 0;
   #port: TcpPort | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(host: ListenerHost<C>, wire: ListenWire<C>, options: ListenOptionsOf<C>) {
+  constructor(host: ListenerHost<C>, wire: ListenLayer<C>, options: ListenOptionsOf<C>) {
     this.#host = host;
     this.#wire = wire;
     this.#onConnection = options.onConnection;
@@ -127,7 +127,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
       return;
     }
     this.#host.adopt(connection);
-    handOver(connection, this.#onConnection);
+    deliverConnection(connection, this.#onConnection);
   }
 
   async #receive(socket: Socket): Promise<C> {

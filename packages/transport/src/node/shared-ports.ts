@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { type Address, formatAddress } from "../address.ts";
 import { TransportError } from "../errors.ts";
-import { BySource } from "../internal/by-source.ts";
+import { FairQueue } from "../internal/fair-queue.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import { HANDSHAKE_TIMEOUT_MS_DEFAULT, SILENT_SOCKETS_MAX } from "./limits.ts";
 import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
@@ -69,7 +69,7 @@ class SharedPort implements SocketReceiver {
   readonly opened: Promise<TcpPort>;
   readonly #counters: { silent: number; dropped: number };
   readonly #receivers = new Map<WireKind, SocketReceiver>();
-  readonly #silent = new BySource<Socket>();
+  readonly #silent = new FairQueue<Socket>();
 
   constructor(address: Address, counters: { silent: number; dropped: number }) {
     this.#counters = counters;

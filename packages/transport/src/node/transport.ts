@@ -17,7 +17,7 @@ import { bindNode } from "./datagram.ts";
 import { dialNode } from "./dial.ts";
 import { listenNode } from "./listener.ts";
 import { type NodeSettings, type NodeTransportOptions, resolveNodeOptions } from "./options.ts";
-import { type ListenOptionsOf, plainWire, type Wire } from "./wire.ts";
+import { type ListenOptionsOf, plainSocketLayer, type SocketLayer } from "./socket-layer.ts";
 
 /** Counters of a transport since its creation, and current sizes. */
 export interface NodeTransportStats {
@@ -45,7 +45,7 @@ export interface NodeTransport extends Transport {
  * @throws TransportError `invalid-argument`.
  */
 export function createTcpTransport(options: NodeTransportOptions = {}): NodeTransport {
-  return new TcpUdpTransport(resolveNodeOptions(options), plainWire);
+  return new TcpUdpTransport(resolveNodeOptions(options), plainSocketLayer);
 }
 
 /** TCP and UDP, with a layer between TCP and frames. */
@@ -60,9 +60,9 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   readonly #connections = new Set<C>();
   readonly #listeners = new Set<Listener | DatagramSocket>();
   readonly #shutdown = new AbortController();
-  readonly #wire: Wire<C>;
+  readonly #wire: SocketLayer<C>;
 
-  constructor(settings: NodeSettings, wire: Wire<C>) {
+  constructor(settings: NodeSettings, wire: SocketLayer<C>) {
     this.settings = settings;
     this.#wire = wire;
     // Each dial under way listens to it. Node 20 warns of a leak from the eleventh on.

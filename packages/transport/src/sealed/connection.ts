@@ -2,7 +2,7 @@ import type { Address } from "../address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
 import { connectionBroke, connectionClosed } from "../internal/failures.ts";
 import { FrameQueue } from "../internal/frame-queue.ts";
-import { requireSize } from "../internal/require-room.ts";
+import { requireSize } from "../internal/size-checks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { Connection } from "../transport.ts";
 import type { InnerConnection, Session } from "./handshake.ts";

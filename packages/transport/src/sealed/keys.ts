@@ -1,7 +1,12 @@
 import { createSecretKey, type KeyObject, randomBytes } from "node:crypto";
 import { warn } from "../internal/callbacks.ts";
 import { invalid } from "../internal/failures.ts";
-import { isBytes, mistake, requireArray, requireType } from "../internal/mistakes.ts";
+import {
+  isBytes,
+  invalidValueError,
+  requireArray,
+  requireType,
+} from "../internal/argument-checks.ts";
 import { KEY_ID_BYTES_MAX } from "../limits.ts";
 import { KEYS_MAX, SECRET_BYTES } from "./limits.ts";
 
@@ -53,7 +58,7 @@ export function resolveKeys(options: SealedKeys): KeySet {
   for (const { id, secret } of keys) {
     requireType(id, "the id of a key", "string");
     if (!isBytes(secret)) {
-      const error = mistake(`the secret of key ${id} must be random bytes`, secret);
+      const error = invalidValueError(`the secret of key ${id} must be random bytes`, secret);
       if (typeof secret !== "string") throw error;
       // A text is a weak key, but nodes that run with one must still start.
       warn(keys, "keys", error);

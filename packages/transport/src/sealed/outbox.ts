@@ -1,5 +1,5 @@
 import type { TransportError } from "../errors.ts";
-import { requireRoom } from "../internal/require-room.ts";
+import { requireQueueCapacity } from "../internal/size-checks.ts";
 import { type PromiseWithResolvers, withResolvers } from "../internal/with-resolvers.ts";
 import type { TransportLimits } from "../options.ts";
 import { BATCH_BYTES_MAX } from "./limits.ts";
@@ -33,7 +33,7 @@ export class Outbox {
 
   /** Resolves when the frame's record was passed to the inner connection. @throws TransportError `queue-full`. */
   send(frame: Uint8Array): Promise<void> {
-    requireRoom(this.#bytes, frame, this.#limits.outboundBytesMax);
+    requireQueueCapacity(this.#bytes, frame, this.#limits.outboundBytesMax);
     if (this.#failure !== undefined) throw this.#failure;
     const batch = this.#batchFor(frame);
     batch.parts.push(packFrames([frame]));

@@ -2,10 +2,10 @@ import type { Address } from "../address.ts";
 import { onAbort } from "../internal/on-abort.ts";
 import { checkAddress } from "../parse-address.ts";
 import { isTransportError, TransportError } from "../errors.ts";
-import { deliver, handOver, warn } from "../internal/callbacks.ts";
+import { deliver, deliverConnection, warn } from "../internal/callbacks.ts";
 import { dialAborted, handshakeRefused, invalid } from "../internal/failures.ts";
-import { requireMethods, requireType } from "../internal/mistakes.ts";
-import { requireSize } from "../internal/require-room.ts";
+import { requireMethods, requireType } from "../internal/argument-checks.ts";
+import { requireSize } from "../internal/size-checks.ts";
 import { checkProtocolName } from "../protocol-name.ts";
 import type {
   BindOptions,
@@ -193,7 +193,7 @@ class Sealed implements SealedTransport {
       sealed.destroy(new TransportError("closed", "the listener is closed"));
       return;
     }
-    handOver(sealed, onConnection);
+    deliverConnection(sealed, onConnection);
   }
 
   /** Runs one side of the handshake with a timeout. A failure leaves no connection open. */

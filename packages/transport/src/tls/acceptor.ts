@@ -1,10 +1,10 @@
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
-import { BySource } from "../internal/by-source.ts";
+import { FairQueue } from "../internal/fair-queue.ts";
 import { readFirstByte, TLS_HANDSHAKE_BYTE } from "../internal/first-byte.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
-import { HANDSHAKE_TURN_MS_MAX } from "./limits.ts";
+import { HANDSHAKE_SLOT_MS_MAX } from "./limits.ts";
 import type { TlsSettings } from "./options.ts";
 
 /** The name of this transport in the TLS handshake (ALPN). The protocol of the application follows in the first frame. */
@@ -13,15 +13,15 @@ export const ALPN_NAME = "waggle/1";
 /** Performs the listener's side of TLS handshakes on accepted sockets. */
 export class TlsAcceptor {
   readonly #server: Server;
-  readonly #turns: HandshakeTurns;
+  readonly #limiter: HandshakeLimiter;
   /** Limits the final step, reading the certificates, because slow peers can all complete their handshakes at the same time. */
-  readonly #lastTurns: HandshakeTurns;
+  readonly #certificateLimiter: HandshakeLimiter;
   readonly #timeoutMs: number;
   readonly #pending = new Map<string, (socket: TLSSocket) => void>();
 
   constructor(credentials: ResolvedCredentials, settings: TlsSettings) {
-    this.#turns = new HandshakeTurns(settings.concurrentHandshakesMax);
-    this.#lastTurns = new HandshakeTurns(settings.concurrentHandshakesMax);
+    this.#limiter = new HandshakeLimiter(settings.concurrentHandshakesMax);
+    this.#certificateLimiter = new HandshakeLimiter(settings.concurrentHandshakesMax);
     this.#timeoutMs = settings.node.handshakeTimeoutMs;
     // This server does not listen. It gets the sockets of the TCP listeners.
     this.#server = createServer({
@@ -49,15 +49,15 @@ export class TlsAcceptor {
       throw new TransportError("protocol", "the peer does not use TLS");
     }
     const source = socket.remoteAddress ?? "";
-    const endTurn = await this.#turns.next(source);
-    const secured = await this.#handshake(socket).finally(endTurn);
+    const releaseSlot = await this.#limiter.next(source);
+    const secured = await this.#handshake(socket).finally(releaseSlot);
     // OpenSSL refuses other names, but accepts a peer that offers none.
     if (secured.alpnProtocol !== ALPN_NAME) {
       throw new TransportError("protocol", `the peer did not offer ${ALPN_NAME}`);
     }
     // The slot is released only after the caller's work in this event-loop iteration.
-    const endLastTurn = await this.#lastTurns.next(source);
-    endLastTurn();
+    const releaseCertificateSlot = await this.#certificateLimiter.next(source);
+    releaseCertificateSlot();
     if (secured.destroyed) throw new TransportError("broken", "the peer closed the connection");
     return secured;
   }
@@ -91,15 +91,15 @@ function endpointsOf(socket: Socket): string {
 }
 
 /** Limits how many handshakes are computed at the same time. The others wait, and are served round-robin by IP address. */
-class HandshakeTurns {
-  readonly #waiting = new BySource<() => void>();
+class HandshakeLimiter {
+  readonly #waiting = new FairQueue<() => void>();
   #free: number;
 
   constructor(concurrentMax: number) {
     this.#free = concurrentMax;
   }
 
-  /** Acquires a slot, and resolves to a function that releases it. It is released automatically after {@link HANDSHAKE_TURN_MS_MAX}. */
+  /** Acquires a slot, and resolves to a function that releases it. It is released automatically after {@link HANDSHAKE_SLOT_MS_MAX}. */
   async next(source: string): Promise<() => void> {
     if (this.#free > 0) this.#free -= 1;
     else await new Promise<void>((resolve) => this.#waiting.add(source, resolve));
@@ -111,7 +111,7 @@ class HandshakeTurns {
       // Other events come first.
       setImmediate(() => this.#pass());
     };
-    const timer = setTimeout(end, HANDSHAKE_TURN_MS_MAX);
+    const timer = setTimeout(end, HANDSHAKE_SLOT_MS_MAX);
     return end;
   }
 

@@ -2,7 +2,7 @@ import { constants, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { invalid } from "../internal/failures.ts";
-import { requireArray, requireType } from "../internal/mistakes.ts";
+import { requireArray, requireType } from "../internal/argument-checks.ts";
 import { isIssuer } from "./check-chain.ts";
 import { ROOTS_MAX } from "./limits.ts";
 

@@ -21,7 +21,7 @@ export const CONCURRENT_HANDSHAKES_MAX_DEFAULT = 8;
  * hold up the others. The handshake itself continues. With this value, silent peers delay others no more than real
  * handshakes do.
  */
-export const HANDSHAKE_TURN_MS_MAX = 20;
+export const HANDSHAKE_SLOT_MS_MAX = 20;
 
 /**
  * Default for how long a dialer waits for the listener's TLS handshake, in milliseconds: a listener that thousands of

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import { TransportError } from "../errors.ts";
 import { warn } from "../internal/callbacks.ts";
-import { isThenable, mistake } from "../internal/mistakes.ts";
+import { isThenable, invalidValueError } from "../internal/argument-checks.ts";
 import { type CertificateProblem, checkChain } from "./check-chain.ts";
 import { CHAIN_LENGTH_MAX } from "./limits.ts";
 
@@ -43,7 +43,7 @@ export function keyIdOf(authorize: AuthorizePeer, peer: TlsPeer, protocol: strin
     warn(
       authorize,
       "authorize",
-      mistake("the peer was accepted, but the result must be a string", result),
+      invalidValueError("the peer was accepted, but the result must be a string", result),
     );
     return result as string;
   }

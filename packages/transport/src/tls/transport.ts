@@ -1,14 +1,14 @@
 import type { Address } from "../address.ts";
 import { type NodeTransportStats, TcpUdpTransport } from "../node/transport.ts";
 import { invalid } from "../internal/failures.ts";
-import { requireMethods } from "../internal/mistakes.ts";
+import { requireMethods } from "../internal/argument-checks.ts";
 import type { Listener, Transport } from "../transport.ts";
 import type { TlsConnection } from "./connection.ts";
 import { resolveCredentials, type TlsCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsTransportOptions } from "./options.ts";
 import { resolveTlsOptions } from "./options.ts";
 import { requireValidCertificate } from "./peer.ts";
-import { TlsWire } from "./wire.ts";
+import { TlsSocketLayer } from "./socket-layer.ts";
 
 /** Counters of a TLS transport since its creation, and current sizes. */
 export type TlsTransportStats = Omit<NodeTransportStats, "datagramsDropped">;
@@ -33,7 +33,7 @@ export interface TlsTransport extends Transport {
 export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
   const settings = resolveTlsOptions(options);
   const initial = resolveCredentials(options.credentials);
-  const wire = new TlsWire(settings, initial, options.authorize ?? requireValidCertificate);
+  const wire = new TlsSocketLayer(settings, initial, options.authorize ?? requireValidCertificate);
   const streams = new TcpUdpTransport(settings.node, wire);
   const { datagrams } = options;
   if (datagrams) requireMethods(datagrams, "datagrams", ["bind", "close"]);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type FoundLineJson, type FullClient, isClientError } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
 import { describeError, oneLine } from "../../io/output.ts";
-import { LOGS_LOOK_INTERVAL_MS } from "../../limits.ts";
+import { LOGS_POLL_INTERVAL_MS } from "../../limits.ts";
 import { readTime } from "../arguments.ts";
 import type { LogOptions } from "./log-output.ts";
 import { printLogs } from "./service-logs.ts";
@@ -69,7 +69,7 @@ async function followLogs(
   let current = sources;
   while (!signal.aborted && (current.length > 0 || reading.size > 0)) {
     for (const { ID: id } of current) if (!reading.has(id)) reading.set(id, read(id));
-    await sleep(LOGS_LOOK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(LOGS_POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     if (!io.signal.aborted)
       current = await list().catch((error: unknown) => (report(error), current));
   }

@@ -6,10 +6,10 @@ import { counted, oneLine, renderLines, sizeText } from "../../io/output.ts";
 import { copiesOf, nodeText } from "./volume-table.ts";
 
 /** The help of `--yes`. */
-export const SKIP_QUESTION = "do not prompt for confirmation";
+export const YES_OPTION_HELP = "do not prompt for confirmation";
 
 /** The parts of a command that a confirmation prompt needs. */
-export interface Asking {
+export interface PromptContext {
   readonly client: {
     readonly volumes: Pick<Client["volumes"], "list"> & Partial<Pick<VolumeRestores, "history">>;
     readonly nodes: Pick<Client["nodes"], "inspect">;
@@ -20,38 +20,38 @@ export interface Asking {
 }
 
 /** Whether the command asks before it deletes. */
-export function asks({ io, yes }: Pick<Asking, "io" | "yes">): boolean {
+export function shouldPrompt({ io, yes }: Pick<PromptContext, "io" | "yes">): boolean {
   return !yes && io.confirm !== undefined;
 }
 
 /** Confirms the deletion of all copies of these volumes. Resolves to whether it prompted. @throws if the user declines. */
 export async function confirmVolumeRemoval(
-  asking: Asking,
+  promptContext: PromptContext,
   names: readonly string[],
   question = "Delete this data?",
 ): Promise<boolean> {
-  const volumes = await measuredVolumes(asking);
+  const volumes = await measuredVolumes(promptContext);
   const lines = volumes
     .filter(({ Name }) => names.includes(Name) && !isPath(Name))
     .flatMap((volume) => [...copyLines(volume), ...standbyLines(volume), ...earlierLines(volume)]);
-  lines.push(...(await storeLines(asking, volumes, names)));
-  await confirm(asking, { heading: "This permanently deletes:", lines, question });
+  lines.push(...(await storeLines(promptContext, volumes, names)));
+  await confirm(promptContext, { heading: "This permanently deletes:", lines, question });
   return lines.length > 0;
 }
 
 /** Confirms the deletion of these volumes' copies on one node. @throws if the user declines. */
 export async function confirmCopyRemoval(
-  asking: Asking,
+  promptContext: PromptContext,
   names: readonly string[],
   node: string,
 ): Promise<void> {
-  if (!asks(asking)) return;
-  const { ID: nodeId } = await asking.client.nodes.inspect(node);
-  const lines = (await measuredVolumes(asking))
+  if (!shouldPrompt(promptContext)) return;
+  const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
+  const lines = (await measuredVolumes(promptContext))
     // The managers refuse to delete the current data in this way.
     .filter(({ Name, Node }) => names.includes(Name) && Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
-  await confirm(asking, {
+  await confirm(promptContext, {
     heading: "This permanently deletes:",
     lines,
     question: "Delete this data?",
@@ -60,19 +60,19 @@ export async function confirmCopyRemoval(
 
 /** Confirms `volume move --replace`, including the volumes that move with this one. @throws if the user declines. */
 export async function confirmReplacingMove(
-  asking: Asking,
+  promptContext: PromptContext,
   name: string,
   node: string,
 ): Promise<void> {
-  if (!asks(asking)) return;
-  const { ID: nodeId } = await asking.client.nodes.inspect(node);
-  const volumes = await measuredVolumes(asking);
+  if (!shouldPrompt(promptContext)) return;
+  const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
+  const volumes = await measuredVolumes(promptContext);
   const group = volumes.find(({ Name }) => Name === name)?.Group;
   const lines = volumes
     .filter(({ Name, Group }) => Name === name || (group !== undefined && Group === group))
     .filter(({ Node }) => Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
-  await confirm(asking, {
+  await confirm(promptContext, {
     heading: "The move permanently deletes:",
     lines,
     question: "Replace this data?",
@@ -81,17 +81,17 @@ export async function confirmReplacingMove(
 
 /** Confirms `volume import --replace`. `node` defaults to the volume's node. @throws if the user declines. */
 export async function confirmReplacingImport(
-  asking: Asking,
+  promptContext: PromptContext,
   name: string,
   node: string | undefined,
 ): Promise<void> {
-  if (!asks(asking)) return;
+  if (!shouldPrompt(promptContext)) return;
   const target =
-    node === undefined || node === "" ? undefined : await asking.client.nodes.inspect(node);
-  const lines = (await measuredVolumes(asking))
+    node === undefined || node === "" ? undefined : await promptContext.client.nodes.inspect(node);
+  const lines = (await measuredVolumes(promptContext))
     .filter(({ Name }) => Name === name)
     .flatMap((volume) => copyLines(volume, target?.ID ?? volume.Node?.ID));
-  await confirm(asking, {
+  await confirm(promptContext, {
     heading: "The import permanently deletes:",
     lines,
     question: "Replace this data?",
@@ -99,10 +99,13 @@ export async function confirmReplacingImport(
 }
 
 /** Confirms the forced removal of a node. Its files stay on its disk, but the swarm cannot reach them. @throws if the user declines. */
-export async function confirmNodeRemoval(asking: Asking, node: string): Promise<void> {
-  if (!asks(asking)) return;
-  const { ID: nodeId } = await asking.client.nodes.inspect(node);
-  const volumes = await measuredVolumes(asking).catch(emptyIfUnsupported);
+export async function confirmNodeRemoval(
+  promptContext: PromptContext,
+  node: string,
+): Promise<void> {
+  if (!shouldPrompt(promptContext)) return;
+  const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
+  const volumes = await measuredVolumes(promptContext).catch(emptyIfUnsupported);
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId)
       return [
@@ -116,7 +119,7 @@ export async function confirmNodeRemoval(asking: Asking, node: string): Promise<
     ];
   });
   const heading = "The swarm loses this data, which stays on the machine's disk:";
-  await confirm(asking, { heading, lines, question: "Remove the node?" });
+  await confirm(promptContext, { heading, lines, question: "Remove the node?" });
 }
 
 /** Handles a failed listing of volumes. Managers of earlier releases lack the route, and have no volumes. */
@@ -139,7 +142,10 @@ interface Deletion {
   readonly question: string;
 }
 
-async function confirm({ io }: Asking, { heading, lines, question }: Deletion): Promise<void> {
+async function confirm(
+  { io }: PromptContext,
+  { heading, lines, question }: Deletion,
+): Promise<void> {
   if (lines.length === 0) return;
   io.err(renderLines([heading]) + lines.map((line) => `  ${oneLine(line)}\n`).join(""));
   if ((await io.confirm?.(question)) !== true)
@@ -147,8 +153,10 @@ async function confirm({ io }: Asking, { heading, lines, question }: Deletion): 
 }
 
 /** Lists volumes with their sizes. Measuring is slow, so the list is empty if the command will not prompt. */
-async function measuredVolumes(asking: Asking): Promise<readonly PinnedVolumeJson[]> {
-  return asks(asking) ? asking.client.volumes.list({ all: true, size: true }) : [];
+async function measuredVolumes(promptContext: PromptContext): Promise<readonly PinnedVolumeJson[]> {
+  return shouldPrompt(promptContext)
+    ? promptContext.client.volumes.list({ all: true, size: true })
+    : [];
 }
 
 /** The copy on one node, or all copies. */
@@ -197,7 +205,7 @@ function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
 
 /** Describes the standby copies among the names, such as `waggle-copy-ID`. */
 async function storeLines(
-  { client }: Asking,
+  { client }: PromptContext,
   volumes: readonly PinnedVolumeJson[],
   names: readonly string[],
 ): Promise<string[]> {

@@ -109,7 +109,7 @@ function addUserContextCommands(group: CliCommand, io: CliIo): void {
     .action((name: string) => {
       const context = requireUserContext(name, io);
       io.out(
-        `${contexts.formatExport({ ...context, credentials: contexts.credentialsOf(context, io.env) })}\n`,
+        `${contexts.formatExport({ ...context, credentials: contexts.loadCredentials(context, io.env) })}\n`,
       );
     });
   group

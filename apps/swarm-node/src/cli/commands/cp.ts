@@ -2,7 +2,7 @@ import { InvalidArgumentError } from "commander";
 import type { CliIo } from "../../io/cli-io.ts";
 import type { CliCommand } from "../context.ts";
 import { addProjectOptions } from "../project.ts";
-import { readIndex, tasksOfName } from "../project-services.ts";
+import { readIndex, findExecTargets } from "../project-services.ts";
 import { expandNames } from "../short-names.ts";
 
 interface CopyOptions {
@@ -39,7 +39,7 @@ export function addCopyCommand(program: CliCommand, io: CliIo): void {
           "one side must be SERVICE:PATH, and the other one a path of this machine, as in: swarm-node cp web:/etc/hosts .",
         );
       const [full = name] = await expandNames(cp, "task", [name], { client, io });
-      const tasks = await tasksOfName(client, full, options.index);
+      const tasks = await findExecTargets(client, full, options.index);
       const [first = full, ...others] = (tasks ?? []).map(({ ID }) => ID);
       const { download, upload } = await import("../../io/copy-files.ts");
       if (from !== null) return download(client, { task: first, path }, destination);

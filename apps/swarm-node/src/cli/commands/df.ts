@@ -73,7 +73,7 @@ export function renderDisks(reports: readonly NodeDisksJson[], options: DfOption
   const table = (head: string[], rows: string[][]): string =>
     rows.length === 0 ? "" : renderTable(head, rows, options);
   const disks = nodes.flatMap(({ Hostname, Disks }) =>
-    Disks.map((disk) => [Hostname, disk.MountPoint, ...roomColumns(disk)]),
+    Disks.map((disk) => [Hostname, disk.MountPoint, ...diskSpaceColumns(disk)]),
   );
   const uses = nodes.flatMap(({ Hostname, Uses }) =>
     Uses.map(({ Kind, Name, Bytes, MountPoint }) => [
@@ -128,15 +128,15 @@ function foldSmallItems(uses: readonly DiskUseJson[]): DiskUseJson[] {
   return [...sorted.filter(isShown), folded];
 }
 
-function roomColumns({ Room: room }: DiskJson): string[] {
-  if (room === null) return ["no answer", "-", "-", "-"];
+function diskSpaceColumns({ Room: space }: DiskJson): string[] {
+  if (space === null) return ["no answer", "-", "-", "-"];
   const used = (free: number, total: number): string =>
     total === 0 ? "-" : `${Math.ceil((100 * (total - free)) / total)}%`;
   return [
-    ...[room.TotalBytes, room.FreeBytes].map((bytes) =>
-      room.TotalBytes === 0 ? "-" : sizeText(bytes),
+    ...[space.TotalBytes, space.FreeBytes].map((bytes) =>
+      space.TotalBytes === 0 ? "-" : sizeText(bytes),
     ),
-    used(room.FreeBytes, room.TotalBytes),
-    used(room.FreeInodes, room.TotalInodes),
+    used(space.FreeBytes, space.TotalBytes),
+    used(space.FreeInodes, space.TotalInodes),
   ];
 }

@@ -6,7 +6,7 @@ import { checkEncryption } from "../../doctor/check-encryption.ts";
 import { printFindings } from "../../doctor/machine/report.ts";
 import type { CliIo, Format, FormatOptions } from "../../io/cli-io.ts";
 import { formatOption } from "../../io/output.ts";
-import { DOCTOR_PATHS_AT_ONCE } from "../../limits.ts";
+import { DOCTOR_PATH_CONCURRENCY } from "../../limits.ts";
 import {
   type CliCommand,
   clientSocketPath,
@@ -110,7 +110,7 @@ async function checkSwarmNetwork(
   const others = ends.filter((id) => id !== from);
   const results = await mapLimited(
     others.length === 0 ? [from] : others,
-    DOCTOR_PATHS_AT_ONCE,
+    DOCTOR_PATH_CONCURRENCY,
     (to) => client.nodes.checkPath(from, to),
   );
   // Every path repeats the findings about the first node, so remove duplicates.

@@ -7,7 +7,7 @@ import { readKey, readText } from "../../io/read-file.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
 import { addProjectOptions, givenStack, loadOptions, requireStack } from "../project.ts";
-import { asks, SKIP_QUESTION } from "./confirm-deletion.ts";
+import { shouldPrompt, YES_OPTION_HELP } from "./confirm-deletion.ts";
 
 /** What the commands that change variables work on. */
 interface Target {
@@ -49,7 +49,7 @@ export function addEnvCommands(program: CliCommand, io: CliIo): void {
       "import variables from a file such as .env; other stored variables are kept",
     )
     .argument("[file]", "file in Compose's .env format, or - for standard input", "-")
-    .flag("-y, --yes", SKIP_QUESTION)
+    .flag("-y, --yes", YES_OPTION_HELP)
     .clientAction(onStack(importFile));
   for (const command of [env, ...env.commands]) addProjectOptions(command);
 }
@@ -145,7 +145,7 @@ async function importFile(target: Target, file: string): Promise<void> {
   const replaced = Object.keys(storedEnv).filter(
     (name) => values.has(name) && values.get(name) !== storedEnv[name],
   );
-  if (replaced.length > 0 && asks({ io, ...command.opts<{ yes: boolean }>() })) {
+  if (replaced.length > 0 && shouldPrompt({ io, ...command.opts<{ yes: boolean }>() })) {
     const agrees = await io.confirm?.(`Replace the values of ${replaced.join(", ")} in ${stack}?`);
     if (agrees !== true) throw new Error("the answer was no. Nothing changed.");
   }

@@ -5,7 +5,7 @@ import { type Client, ClientError, type Exec, isClientError } from "@waggle/clie
 import type { CliIo } from "../../io/cli-io.ts";
 import { readCommandLine, withValue } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
-import { readIndex, tasksOfName } from "../project-services.ts";
+import { readIndex, findExecTargets } from "../project-services.ts";
 
 interface ExecFlags {
   readonly interactive: boolean;
@@ -50,7 +50,7 @@ export function addExecCommand(program: CliCommand, io: CliIo): void {
     .hook("preAction", ({ args }) => void readCommandLine(args.slice(1), "the task"))
     .clientAction(async (client, name: string, words: string[], options: ExecOptions) => {
       const argv = readCommandLine(words, "the task");
-      const [task] = (await tasksOfName(client, name, options.index)) ?? [];
+      const [task] = (await findExecTargets(client, name, options.index)) ?? [];
       const flags =
         task === undefined ? { ...options, tty: options.tty === true } : asCompose(options);
       process.exitCode = await runExec(

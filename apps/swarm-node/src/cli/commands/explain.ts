@@ -4,7 +4,7 @@ import { renderFindings } from "../../io/describe.ts";
 import { sanitizeForTerminal } from "../../io/terminal-text.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, OBJECT_NAME, resolveSelf } from "../objects.ts";
-import { stackOf, withStackArgument } from "../project.ts";
+import { resolveStackName, withStackArgument } from "../project.ts";
 
 const SUBJECTS = [
   [
@@ -46,7 +46,7 @@ export function addExplainCommands(program: CliCommand, io: CliIo): void {
     "explain what a deployment is waiting for, or why it failed",
   );
   withStackArgument(stack).printAction(render, async (client, name?: string) =>
-    client.stacks.explain(await stackOf(stack, name, io)),
+    client.stacks.explain(await resolveStackName(stack, name, io)),
   );
 }
 

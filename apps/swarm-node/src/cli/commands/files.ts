@@ -6,7 +6,7 @@ import { renderTable } from "../../io/table.ts";
 import { readBytes } from "../../io/read-file.ts";
 import { type CliCommand, withClient } from "../context.ts";
 import { CONFIG_ADVICE } from "../help.ts";
-import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import { addObjectCommands, type ObjectCommandSpec, OBJECT_NAME } from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
 
 const DESCRIPTIONS = {
@@ -45,7 +45,7 @@ export function addFileCommands(program: CliCommand, noun: "secret" | "config", 
       const created = await withClient(command, io, (client) => client[files].create(spec));
       printCreated(created, options, io);
     });
-  const kind: Kind<FileJson, { readonly pretty?: boolean }> = {
+  const kind: ObjectCommandSpec<FileJson, { readonly pretty?: boolean }> = {
     naming: OBJECT_NAME,
     filters: "id, name or label",
     removal: `remove ${files} that no service uses`,

@@ -27,7 +27,7 @@ export interface LogOptions extends FormatOptions {
  * there was a line.
  * @throws Error at the end, if logs of current tasks are missing.
  */
-export async function printFound(
+export async function printLogEntries(
   entries: AsyncIterable<FoundLineJson | MissingLogsJson>,
   options: LogOptions,
   io: CliIo,

@@ -5,7 +5,7 @@ import {
   isClientError,
   type ServiceJson,
 } from "@waggle/client";
-import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import { isNotFound, listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { shortId } from "../../io/output.ts";
 import { isForTerminal } from "../../io/table.ts";
@@ -14,7 +14,7 @@ import type { CliCommand } from "../context.ts";
 import { isWanted, readIndex, selectServices, SERVICE_NAME } from "../project-services.ts";
 import { isProjectChosen, requireStack } from "../project.ts";
 import { printAllLogs } from "./all-logs.ts";
-import { isSearch, printRemoved, printSearch, pruneLogs } from "./kept-logs.ts";
+import { isSearch, printRemoved, printSearch, pruneLogs } from "./retained-logs.ts";
 import type { LogOptions } from "./log-output.ts";
 import { withLogOptions } from "./service-logs.ts";
 import { isGlobal } from "./service-mode.ts";
@@ -116,7 +116,7 @@ export async function printStackLogs(
   optionsFor: (services: readonly ServiceJson[]) => LogOptions,
   io: CliIo,
 ): Promise<void> {
-  const list = () => servicesOfStack(client, stack);
+  const list = () => listStackServices(client, stack);
   const sources = await list();
   const options = optionsFor(sources);
   if (sources.length === 0 || isSearch(options)) {

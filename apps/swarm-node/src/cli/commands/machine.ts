@@ -14,7 +14,7 @@ import { jsonOption, oneLine } from "../../io/output.ts";
 import { sessionOf } from "../../io/session.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import { type CliCommand, clientSocketPath } from "../context.ts";
-import { confirmNodeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
+import { confirmNodeRemoval, YES_OPTION_HELP } from "./confirm-deletion.ts";
 import { advertiseOption, listenOption } from "./swarm.ts";
 
 const DEFAULT_CONTEXT = "default";
@@ -65,7 +65,7 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
       "-f, --force",
       "remove the machine even if services need it, it is lost, or it is the last one",
     )
-    .flag("-y, --yes", SKIP_QUESTION)
+    .flag("-y, --yes", YES_OPTION_HELP)
     .action((name: string, { yes }: { readonly yes: boolean }, command: Command) =>
       change(command, io, ({ removeMachine }, options, session) =>
         removeMachine(

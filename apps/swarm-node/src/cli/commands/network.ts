@@ -6,7 +6,7 @@ import { type CliIo, type FormatOptions, printCreated } from "../../io/cli-io.ts
 import { byName, shortId } from "../../io/output.ts";
 import { renderTable } from "../../io/table.ts";
 import { type CliCommand, withClient } from "../context.ts";
-import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import { addObjectCommands, type ObjectCommandSpec, OBJECT_NAME } from "../objects.ts";
 import { pairs, refuse } from "../service-options/values.ts";
 
 type CreateOptions = FormatOptions & { readonly driver: string } & Readonly<
@@ -52,7 +52,7 @@ export function addNetworkCommands(program: CliCommand, io: CliIo): void {
       );
       printCreated({ ID: Id, Warnings: Warning === "" ? [] : [Warning] }, options, io);
     });
-  const kind: Kind<NetworkJson, OwnOptions> = {
+  const kind: ObjectCommandSpec<NetworkJson, OwnOptions> = {
     naming: OBJECT_NAME,
     filters: "id, name, label, driver, scope, type or dangling",
     removal: "remove networks that no service or container uses",

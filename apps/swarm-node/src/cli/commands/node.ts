@@ -4,16 +4,22 @@ import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { renderTable, type TableOptions } from "../../io/table.ts";
 import type { CliCommand } from "../context.ts";
-import { addObjectCommands, findNode, type Kind, NODE_NAME, resolveSelf } from "../objects.ts";
+import {
+  addObjectCommands,
+  findNode,
+  type ObjectCommandSpec,
+  NODE_NAME,
+  resolveSelf,
+} from "../objects.ts";
 import { pairs } from "../service-options/values.ts";
 import {
   confirmNodeRemoval,
   emptyIfUnsupported,
   pointLines,
-  SKIP_QUESTION,
+  YES_OPTION_HELP,
 } from "./confirm-deletion.ts";
 import { availabilityOption } from "./swarm.ts";
-import { localTasksInstead, printTasks, renderLocalTasks } from "./task-table.ts";
+import { fallBackToLocalTasks, printTasks, renderLocalTasks } from "./task-table.ts";
 
 const DEMOTION_NOTE =
   "This manager had all keys of the swarm. If it was stolen, remove it and run `swarm-node ca rotate --compromised`.\n";
@@ -28,7 +34,7 @@ interface NodeUpdateOptions {
 /** `node ls | inspect | rm | ps | update` */
 export function addNodeCommands(program: CliCommand, io: CliIo): void {
   const node = program.subcommand("node", "manage nodes (managers only, except `ps`)");
-  const kind: Kind<NodeJson, { readonly force: boolean; readonly yes: boolean }> = {
+  const kind: ObjectCommandSpec<NodeJson, { readonly force: boolean; readonly yes: boolean }> = {
     naming: NODE_NAME,
     filters: "id, name, role, label or node.label",
     removal: "remove nodes from the swarm; they must be down",
@@ -44,7 +50,7 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
   };
   const { rm } = addObjectCommands(node, kind, io);
   rm.flag("-f, --force", "also remove nodes that are not down, or have pinned volumes");
-  rm.flag("-y, --yes", SKIP_QUESTION);
+  rm.flag("-y, --yes", YES_OPTION_HELP);
   node
     .subcommand("ps", "list a node's tasks; without a name, this also works on workers")
     .argument("[node]", NODE_NAME, "self")
@@ -55,7 +61,7 @@ export function addNodeCommands(program: CliCommand, io: CliIo): void {
         await printTasks(client, { node: (await findNode(client, name)).ID }, options, io);
       } catch (error) {
         if (name !== "self") throw error;
-        io.out(renderLocalTasks(await localTasksInstead(client, error, undefined, io), options));
+        io.out(renderLocalTasks(await fallBackToLocalTasks(client, error, undefined, io), options));
       }
     });
   node

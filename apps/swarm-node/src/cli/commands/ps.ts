@@ -34,7 +34,7 @@ export function addPsCommand(program: CliCommand, io: CliIo): void {
     .tableOption()
     .formatOption()
     .clientAction(async (client, names: string[], options: PsOptions, command: Command) => {
-      const groups = await groupsOf(
+      const groups = await listTaskGroups(
         client,
         await selectServices(client, names, command, io),
         options,
@@ -46,14 +46,14 @@ export function addPsCommand(program: CliCommand, io: CliIo): void {
       else if (options.format === "json") io.out(renderJson(shown));
       else {
         io.out(await renderGroups(client, groups, options));
-        const idle = groups.filter((group) => !listed.includes(group) && !isAtRest(group));
+        const idle = groups.filter((group) => !listed.includes(group) && !isIdleService(group));
         if (idle.length > 0)
           io.err(`Not running: ${idle.map(nameOf).join(", ")}. --all lists ended tasks.\n`);
       }
     });
 }
 
-async function groupsOf(
+async function listTaskGroups(
   client: Client,
   services: ServiceJson[],
   { all }: PsOptions,
@@ -80,7 +80,7 @@ function hasEnded({ Status }: TaskJson): boolean {
 }
 
 /** Whether the service has no task because it has done its work, or has none to do. */
-function isAtRest({ service, tasks: [last] }: Group): boolean {
+function isIdleService({ service, tasks: [last] }: Group): boolean {
   if (service.Spec.Mode.Replicated?.Replicas === 0) return true;
   return last === undefined ? service.JobStatus !== undefined : last.Status.State === "complete";
 }

@@ -1,9 +1,9 @@
 import type { Client, PinnedVolumeJson } from "@waggle/client";
-import type { Restored } from "@waggle/node/internal/backups";
+import type { SwarmRestoreResult } from "@waggle/node/internal/backups";
 import type { RestoreOptions } from "../../backup.ts";
 import { unavailable } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
-import { untilUsersRun } from "./volume-tasks.ts";
+import { waitForVolumeTasks } from "./volume-tasks.ts";
 
 /** Waits for the tasks that have data, except those that the user keeps from running. Rejects if one cannot run. */
 export async function untilRestoredServicesRun(
@@ -11,7 +11,7 @@ export async function untilRestoredServicesRun(
     readonly volumes: Pick<Client["volumes"], "list">;
     readonly services: Pick<Client["services"], "list">;
   },
-  { Volumes: outcomes = [] }: Restored,
+  { Volumes: outcomes = [] }: SwarmRestoreResult,
   { availability = "active" }: Pick<RestoreOptions, "availability">,
   io: Pick<CliIo, "err" | "signal">,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export async function untilRestoredServicesRun(
       `the swarm is restored, but the data of ${namesOf(missing).join(", ")} are missing, so their tasks do not run. \`swarm-node explain service NAME\` names the ways out.`,
     );
   const wanted = used.filter((volume) => !missing.includes(volume) && takesTasks(volume));
-  if (wanted.length > 0) await untilUsersRun(client, namesOf(wanted), io);
+  if (wanted.length > 0) await waitForVolumeTasks(client, namesOf(wanted), io);
 }
 
 function takesTasks({ Node: node }: PinnedVolumeJson): boolean {

@@ -24,7 +24,7 @@ import {
 } from "../context.ts";
 import { RUN_ADVICE } from "../help.ts";
 import {
-  engineOfNode,
+  selectNodeEngine,
   readGenericResources,
   type UserPortOptions,
   userSettings,
@@ -262,7 +262,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       metricsAddress: options.metricsAddr,
       dashboard: dashboardSettings(options.dashboardAddr, files.socketPath),
       users: userSettings(options),
-      ...(await engineOfNode(options, files.socketPath, io)),
+      ...(await selectNodeEngine(options, files.socketPath, io)),
       routePorts: { http: options.httpPort, https: options.httpsPort },
       labels: pairs(options.label),
       genericResources: readGenericResources(options.nodeGenericResource),

@@ -14,9 +14,9 @@ import { oneLine, shortId } from "../../io/output.ts";
 import { readTime } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 import { OBJECT_NAME } from "../objects.ts";
-import { isSearch, printRemoved, printSearch } from "./kept-logs.ts";
-import { type LogOptions, printFound } from "./log-output.ts";
-import { type LocalTasks, localTasksInstead } from "./task-table.ts";
+import { isSearch, printRemoved, printSearch } from "./retained-logs.ts";
+import { type LogOptions, printLogEntries } from "./log-output.ts";
+import { type LocalTasks, fallBackToLocalTasks } from "./task-table.ts";
 
 /** Who wrote a line. */
 type Writer = Pick<FoundLineJson, "service" | "replica" | "node">;
@@ -74,17 +74,18 @@ export async function printLogs(
   io: CliIo,
 ): Promise<void> {
   const source = await findSource(client, name, options).catch(async (error: unknown) =>
-    localSource(client, name, await localTasksInstead(client, error, [name], io)),
+    localSource(client, name, await fallBackToLocalTasks(client, error, [name], io)),
   );
   const result =
     source.name === undefined
       ? "unsupported"
       : await printSearch(client, { names: [source.name] }, options, io);
-  if (result === "unsupported") await printFound(readPresent(source, options, io), options, io);
+  if (result === "unsupported")
+    await printLogEntries(readCurrentLogs(source, options, io), options, io);
 }
 
 /** Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks nor search. */
-async function* readPresent(source: Source, options: LogOptions, { signal }: CliIo) {
+async function* readCurrentLogs(source: Source, options: LogOptions, { signal }: CliIo) {
   const { follow, since, tail, grep = "" } = options;
   const writers = new Map<string, Writer>();
   for await (const line of source.logs({

@@ -6,7 +6,7 @@ import { renderTable, type TableOptions } from "../../io/table.ts";
 import { joinPorts, spanText } from "../../reach/port-ranges.ts";
 import type { CliCommand } from "../context.ts";
 import { CREATE_EXAMPLES } from "../help.ts";
-import { addObjectCommands, type Kind, OBJECT_NAME } from "../objects.ts";
+import { addObjectCommands, type ObjectCommandSpec, OBJECT_NAME } from "../objects.ts";
 import {
   changedSpec,
   newSpec,
@@ -17,7 +17,7 @@ import { addRebalanceCommand } from "./rebalance.ts";
 import { addLogsCommand } from "./service-logs.ts";
 import { isGlobal, modeName } from "./service-mode.ts";
 import { awaitConvergence } from "./service-progress.ts";
-import { localTasksInstead, printTasks, renderLocalTasks, shownImage } from "./task-table.ts";
+import { fallBackToLocalTasks, printTasks, renderLocalTasks, shownImage } from "./task-table.ts";
 
 /** `service create | update | rollback | scale | ls | inspect | rm | ps | rebalance | logs` */
 export function addServiceCommands(program: CliCommand, io: CliIo): void {
@@ -25,7 +25,7 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
   addCreate(service, io);
   addUpdates(service, io);
   addScale(service, io);
-  const kind: Kind<ServiceJson> = {
+  const kind: ObjectCommandSpec<ServiceJson> = {
     naming: OBJECT_NAME,
     filters: "id, name, label or mode",
     removal: "remove services and stop their tasks",
@@ -43,7 +43,7 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
     .formatOption()
     .clientAction((client, names: string[], options: FormatOptions) =>
       printTasks(client, { service: names }, options, io).catch(async (error: unknown) =>
-        io.out(renderLocalTasks(await localTasksInstead(client, error, names, io), options)),
+        io.out(renderLocalTasks(await fallBackToLocalTasks(client, error, names, io), options)),
       ),
     );
   addRebalanceCommand(service, io);

@@ -14,11 +14,11 @@ import {
   isNamedByEnvFile,
   isProjectChosen,
   requireStack,
-  stackOf,
+  resolveStackName,
   withStackArgument,
 } from "../project.ts";
 import { requireServices } from "../project-services.ts";
-import { confirmVolumeRemoval, SKIP_QUESTION } from "./confirm-deletion.ts";
+import { confirmVolumeRemoval, YES_OPTION_HELP } from "./confirm-deletion.ts";
 import { withApplyOptions } from "./deploy.ts";
 import { describeKeptVariables } from "./env.ts";
 import type { LogOptions } from "./log-output.ts";
@@ -27,7 +27,7 @@ import { withLogOptions } from "./service-logs.ts";
 import { printTasks } from "./task-table.ts";
 import { addStackConfigCommand } from "./stack-config.ts";
 import { removeStack } from "./stack-removal.ts";
-import { removeStackWithVolumes, volumesOfStack } from "./volume-tasks.ts";
+import { removeStackWithVolumes, listStackVolumes } from "./volume-tasks.ts";
 
 /** The argument that names a stack is optional. */
 type Name = string | undefined;
@@ -45,18 +45,23 @@ export function addStackCommands(program: CliCommand, io: CliIo): void {
     .tableOption()
     .formatOption()
     .clientAction(async (client, given: Name, options: FormatOptions, command: Command) => {
-      const services = await requireServices(client, await stackOf(command, given, io));
+      const services = await requireServices(client, await resolveStackName(command, given, io));
       await printTasks(client, { service: services.map(({ ID }) => ID) }, options, io);
     });
   withStackArgument(withLogOptions(stack.command("logs")))
     .description("show the logs of all services in a stack")
     .clientAction(async (client, given: Name, options: LogOptions, command: Command) => {
-      await printStackLogs(client, { stack: await stackOf(command, given, io) }, () => options, io);
+      await printStackLogs(
+        client,
+        { stack: await resolveStackName(command, given, io) },
+        () => options,
+        io,
+      );
     });
   withStackArgument(stack.subcommand("history", "list the revisions of a stack"))
     .tableOption()
     .printAction(renderHistory, async (client, given: Name, _options, command: Command) =>
-      client.stacks.history(await stackOf(command, given, io)),
+      client.stacks.history(await resolveStackName(command, given, io)),
     );
   addRollbackCommand(stack, io);
   addRemoveCommand(stack, io);
@@ -91,7 +96,7 @@ function addRollbackCommand(stack: CliCommand, io: CliIo): void {
         /^\d+$/.test(given ?? "") &&
         !(await client.stacks.list()).some(({ Name }) => Name === given);
       const revision = isRevision ? readRevision(given ?? "") : number;
-      const name = await stackOf(rollback, isRevision ? undefined : given, io);
+      const name = await resolveStackName(rollback, isRevision ? undefined : given, io);
       await runRollback(client, name, { ...flags, revision }, io);
     },
   );
@@ -106,16 +111,16 @@ function addRemoveCommand(stack: CliCommand, io: CliIo): void {
       "-v, --volumes",
       "also delete the volumes that the stack created, on all nodes (default: keep them)",
     )
-    .flag("-y, --yes", SKIP_QUESTION);
+    .flag("-y, --yes", YES_OPTION_HELP);
   addProjectOptions(rm).clientAction(
     async (client, given: string[], { volumes, yes }: RemoveOptions) => {
-      const stacks = await Promise.all(given.map((name) => stackOf(rm, name, io)));
+      const stacks = await Promise.all(given.map((name) => resolveStackName(rm, name, io)));
       const implied = given.length === 0 ? await requireStack(rm, io) : undefined;
       if (implied !== undefined) stacks.push(implied);
       // The command deletes only the volumes that the prompt listed.
       const volumesByStack = new Map<string, string[]>();
       for (const name of volumes ? stacks : [])
-        volumesByStack.set(name, await volumesOfStack(client, name));
+        volumesByStack.set(name, await listStackVolumes(client, name));
       const question = `Remove ${stacks.length === 1 ? "the stack" : "the stacks"} ${stacks.join(", ")}, and delete this data?`;
       const hasAsked =
         volumes &&

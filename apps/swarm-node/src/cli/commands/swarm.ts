@@ -122,7 +122,7 @@ function addInit(program: CliCommand, io: CliIo): void {
       }
       if (options.dryRun) command.error("error: --dry-run needs --force-new-cluster");
       await withClient(command, io, async (client) => {
-        const request = { ...membership(options), Spec: nodeWaitsSpec(options) };
+        const request = { ...membership(options), Spec: nodeTimeoutsSpec(options) };
         const nodeId = await client.swarm.init({
           ...request,
           EncryptNetworks: options.encryptNetworks,
@@ -208,12 +208,12 @@ export function raftLine(raft: NonNullable<InfoJson["Swarm"]["Raft"]>): string {
 }
 
 /** How long the swarm waits for its nodes, in milliseconds. */
-export interface NodeWaits {
+export interface NodeTimeouts {
   readonly downAfter?: number;
   readonly restartWait?: number;
 }
 
-interface Settings extends NodeWaits {
+interface Settings extends NodeTimeouts {
   readonly encryptNetworks?: boolean;
   readonly pinVolumes?: boolean;
   /** In milliseconds. 0: none is expected. */
@@ -235,7 +235,7 @@ function restartWaitOption(): Option {
 }
 
 /** The part of a swarm's spec with these times. The API keeps those that are absent. */
-function nodeWaitsSpec({ downAfter, restartWait }: NodeWaits): SwarmSpecJson {
+function nodeTimeoutsSpec({ downAfter, restartWait }: NodeTimeouts): SwarmSpecJson {
   const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
     ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
   return {
@@ -284,7 +284,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       await withClient(command, io, async ({ swarm }) => {
         await swarm.update((spec) => ({
           ...spec,
-          ...nodeWaitsSpec(options),
+          ...nodeTimeoutsSpec(options),
           PinVolumes,
           EncryptNetworks,
           ExpectBackup,
@@ -299,7 +299,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-function hasNodeWaits({ downAfter, restartWait }: NodeWaits): boolean {
+function hasNodeWaits({ downAfter, restartWait }: NodeTimeouts): boolean {
   return downAfter !== undefined || restartWait !== undefined;
 }
 

@@ -80,7 +80,7 @@ export interface LocalTasks {
  * The fallback for a manager-only request that failed with `error`. Returns the node's own tasks with these names, or
  * all of them, if the node is a worker or has no quorum. Otherwise throws `error` again.
  */
-export async function localTasksInstead(
+export async function fallBackToLocalTasks(
   client: Client,
   error: unknown,
   names: readonly string[] | undefined,

@@ -6,7 +6,7 @@ export const ALONE =
   "replace the data of one cluster member, even though the other members keep theirs";
 
 /** The volumes of the other members, if the volume belongs to a member of a cluster. */
-async function clusterVolumesOf({ volumes }: Client, name: string): Promise<readonly string[]> {
+async function listClusterVolumes({ volumes }: Client, name: string): Promise<readonly string[]> {
   const volume = await volumes.inspect(name).catch((error: unknown) => {
     if (!isNotFound(error)) throw error;
   });
@@ -15,7 +15,7 @@ async function clusterVolumesOf({ volumes }: Client, name: string): Promise<read
 
 /** Rejects an archive for the volume of a cluster member. The managers reject it too, but only after the upload. */
 export async function refuseArchiveOfMember(client: Client, name: string): Promise<void> {
-  const others = await clusterVolumesOf(client, name);
+  const others = await listClusterVolumes(client, name);
   if (others.length === 0) return;
   throw new Error(
     `volume ${name} belongs to a member of a cluster, and ${others.join(", ")} would not go back with it. Nothing changed.` +
@@ -30,7 +30,7 @@ export interface MemberPoint {
 }
 
 /** Finds the matching recovery point of every other cluster member. `point` is the user's argument, which selected `own`. */
-export async function pointsOfMembers(
+export async function findMemberPoints(
   client: FullClient,
   own: MemberPoint,
   point: string,
@@ -39,7 +39,7 @@ export async function pointsOfMembers(
   // A recovery point's id exists in only one copy store.
   const wanted = Name ?? (Store !== undefined && ID === point ? Time : point);
   const chosen = [own];
-  for (const name of await clusterVolumesOf(client, own.name))
+  for (const name of await listClusterVolumes(client, own.name))
     if (!chosen.some(({ entry }) => entry.Others.includes(name)))
       chosen.push({ name, entry: findEntry(await client.volumes.history(name), name, wanted) });
   return chosen.slice(1);

@@ -2,7 +2,7 @@ import type { Client, PinnedVolumeJson } from "@waggle/client";
 import { type CliIo, explainInterrupt } from "../../io/cli-io.ts";
 import { oneLine } from "../../io/output.ts";
 import { nodeText, statusOf } from "./volume-table.ts";
-import { idleUsersText, untilUsersRun } from "./volume-tasks.ts";
+import { describeIdleServices, waitForVolumeTasks } from "./volume-tasks.ts";
 
 export const DETACH = "do not wait; `volume ls` shows the progress";
 
@@ -60,7 +60,7 @@ export async function follow(
         : `Node ${nodeText(begun.Node)} keeps its copy, which no task uses.\n`,
     );
   if (begun.Move === undefined) return;
-  await untilUsersRun(client, [name, ...others], io);
-  const idle = await idleUsersText(client, [name, ...others]);
+  await waitForVolumeTasks(client, [name, ...others], io);
+  const idle = await describeIdleServices(client, [name, ...others]);
   if (idle !== "") io.err(idle);
 }

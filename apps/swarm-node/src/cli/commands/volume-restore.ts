@@ -8,7 +8,7 @@ import { expandNames } from "../short-names.ts";
 import {
   ALONE,
   type MemberPoint,
-  pointsOfMembers,
+  findMemberPoints,
   refuseArchiveOfMember,
   skewWarning,
 } from "./volume-cluster.ts";
@@ -157,7 +157,7 @@ async function pointSource(
     };
   const entry = findEntry(await volumes.history(name), name, point);
   const isInPlace = (into ?? name) === name;
-  const points = allMembers ? await pointsOfMembers(client, { name, entry }, point) : [];
+  const points = allMembers ? await findMemberPoints(client, { name, entry }, point) : [];
   const members =
     points.length === 0
       ? undefined

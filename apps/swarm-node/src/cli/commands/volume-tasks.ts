@@ -1,7 +1,7 @@
 // The parts of `volume` and `stack rm` that wait for the tasks of a volume.
 import { setTimeout as delay } from "node:timers/promises";
 import { type Client, isClientError, type ServiceJson, type WaitingTaskJson } from "@waggle/client";
-import { isNotFound, servicesOfStack, STACK_LABEL } from "@waggle/client/internal";
+import { isNotFound, listStackServices, STACK_LABEL } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { oneLine, renderLines } from "../../io/output.ts";
 import { removeEach } from "../objects.ts";
@@ -33,8 +33,8 @@ export async function removeVolume(
 }
 
 /** The names of the volumes that a stack has created, and of its pinned paths. */
-export async function volumesOfStack(client: Client, stack: string): Promise<string[]> {
-  const services = await servicesOfStack(client, stack);
+export async function listStackVolumes(client: Client, stack: string): Promise<string[]> {
+  const services = await listStackServices(client, stack);
   return (await client.volumes.list({ all: true }))
     .filter(({ Name, Stack }) =>
       Stack === undefined ? services.some((each) => creates(each, Name)) : Stack === stack,
@@ -81,7 +81,7 @@ const PROBLEM_MS = 20_000;
 const WAIT_MS = 600_000;
 
 /** Resolves when the tasks of these volumes run. Rejects with the reason if they do not. */
-export async function untilUsersRun(
+export async function waitForVolumeTasks(
   { volumes }: { readonly volumes: Pick<Client["volumes"], "list"> },
   names: readonly string[],
   io: Pick<CliIo, "err" | "signal">,
@@ -114,8 +114,8 @@ export async function untilUsersRun(
   );
 }
 
-/** One line for each replicated service of these volumes that has no running task. Call it after {@link untilUsersRun}. */
-export async function idleUsersText(
+/** One line for each replicated service of these volumes that has no running task. Call it after {@link waitForVolumeTasks}. */
+export async function describeIdleServices(
   client: {
     readonly volumes: Pick<Client["volumes"], "list">;
     readonly services: Pick<Client["services"], "list">;

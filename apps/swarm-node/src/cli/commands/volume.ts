@@ -8,13 +8,13 @@ import {
   confirmReplacingImport,
   confirmReplacingMove,
   confirmVolumeRemoval,
-  SKIP_QUESTION,
+  YES_OPTION_HELP,
 } from "./confirm-deletion.ts";
 import { ALONE, refuseArchiveOfMember } from "./volume-cluster.ts";
 import { addExportCommand } from "./volume-export.ts";
 import { addFailoverCommand } from "./volume-failover.ts";
 import { DETACH, follow } from "./volume-follow.ts";
-import { measureCopies, newerDataWarnings, releaseText } from "./volume-newer.ts";
+import { measureCopies, newerDataWarnings, releaseText } from "./volume-warnings.ts";
 import { addRestoreCommands } from "./volume-restore.ts";
 import { renderVolumes } from "./volume-table.ts";
 import { removeVolume } from "./volume-tasks.ts";
@@ -47,7 +47,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .description("delete volumes that no service mounts, on all nodes")
     .argument("<volume...>", NAME)
     .option("--node <node>", `delete only the old copy on this node: ${NODE_NAME}`)
-    .flag("-y, --yes", SKIP_QUESTION)
+    .flag("-y, --yes", YES_OPTION_HELP)
     .clientAction(async (client, names: string[], options: Pick<MoveOptions, "node" | "yes">) => {
       if (options.node === "") throw new Error("the node's name is empty. Nothing changed.");
       const node = options.node && (await resolveSelf(client, options.node));
@@ -72,7 +72,7 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
       ),
     )
     .option("--alone", ALONE)
-    .flag("-y, --yes", SKIP_QUESTION)
+    .flag("-y, --yes", YES_OPTION_HELP)
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, given: string, options: MoveOptions) => {
       const node = await resolveSelf(client, given);
@@ -114,7 +114,7 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       "delete an existing volume of this name on the node once the upload is complete",
     )
     .option("--alone", ALONE)
-    .flag("-y, --yes", SKIP_QUESTION)
+    .flag("-y, --yes", YES_OPTION_HELP)
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
       const { openArchive } = await import("../../io/archives.ts");

@@ -4,15 +4,15 @@ import type { CliIo } from "../../io/cli-io.ts";
 import { pairs, type Reader } from "./values.ts";
 
 /** An accessor for a field of a service spec, at any depth. */
-export interface Place<T> {
+export interface SpecField<T> {
   readonly read: (spec: ServiceSpecJson) => T | undefined;
   /** Returns the spec with a new value here. Creates the missing objects above it. */
   readonly write: (spec: ServiceSpecJson, value: T | undefined) => ServiceSpecJson;
   /** A field of this one. `initial` is its value if it is missing. */
-  readonly at: <K extends keyof T>(key: K, initial?: T[K]) => Place<NonNullable<T[K]>>;
+  readonly at: <K extends keyof T>(key: K, initial?: T[K]) => SpecField<NonNullable<T[K]>>;
 }
 
-function place<T>(read: Place<T>["read"], write: Place<T>["write"]): Place<T> {
+function place<T>(read: SpecField<T>["read"], write: SpecField<T>["write"]): SpecField<T> {
   return {
     read,
     write,
@@ -25,21 +25,21 @@ function place<T>(read: Place<T>["read"], write: Place<T>["write"]): Place<T> {
 }
 
 /** The whole spec. */
-export const service: Place<ServiceSpecJson> = place(
+export const service: SpecField<ServiceSpecJson> = place(
   (spec) => spec,
   (spec, value) => value ?? spec,
 );
 
 /** What a change may use to look up names and to read files. */
-export interface Context {
+export interface SpecChangeContext {
   readonly client: Pick<Client, "secrets" | "configs" | "networks">;
   readonly io: Pick<CliIo, "env" | "signal">;
 }
 
 /** What one flag on the command line does to a spec. */
-export type Change = (
+export type SpecChange = (
   spec: ServiceSpecJson,
-  context: Context,
+  context: SpecChangeContext,
 ) => ServiceSpecJson | Promise<ServiceSpecJson>;
 
 export interface Flag {
@@ -52,25 +52,25 @@ export interface Flag {
   /** The flags that must not be given with this one, in camel case. */
   readonly conflicts?: readonly string[];
   /** @throws InvalidArgumentError */
-  readonly read: (text: string, isFirst: boolean) => Change;
+  readonly read: (text: string, isFirst: boolean) => SpecChange;
 }
 
 /** A flag that sets a field. */
 export function value<T>(
   usage: string,
-  at: Place<T>,
+  at: SpecField<T>,
   read: Reader<NoInfer<T>>,
   help: string,
 ): Flag {
   return { usage, help, choices: read.choices, read: (text) => set(at, read(text)) };
 }
 
-export function set<T>(at: Place<T>, to: NoInfer<T> | undefined): Change {
+export function set<T>(at: SpecField<T>, to: NoInfer<T> | undefined): SpecChange {
   return (spec) => at.write(spec, to);
 }
 
 /** A flag without a value. As with docker, `--flag=false` turns it off. */
-export function toggle(usage: string, at: Place<boolean>, help: string): Flag[] {
+export function toggle(usage: string, at: SpecField<boolean>, help: string): Flag[] {
   const long = longName(usage);
   return [
     { usage, help, read: () => set(at, true) },
@@ -79,23 +79,25 @@ export function toggle(usage: string, at: Place<boolean>, help: string): Flag[] 
 }
 
 /** How the items of a list are read, replaced and removed. */
-export interface Items<T> {
+export interface ListItemRules<T> {
   readonly read: (text: string) => readonly T[];
   /** Completes an item with what only the node or the environment knows. */
-  readonly resolve?: (item: T, context: Context) => T | Promise<T>;
+  readonly resolve?: (item: T, context: SpecChangeContext) => T | Promise<T>;
   /** A new item replaces the one with the same key. */
   readonly keyOf: (item: T) => string;
   /** What the `-rm` flag takes, for the help. */
   readonly removedBy: string;
   /** Reads the value of the `-rm` flag. Default: it is a key. */
-  readonly removes?: (text: string) => (item: T, context: Context) => boolean | Promise<boolean>;
+  readonly removes?: (
+    text: string,
+  ) => (item: T, context: SpecChangeContext) => boolean | Promise<boolean>;
 }
 
 /** `--x` for a new service; `--x-rm` and `--x-add` for an update. */
 export function list<T>(
   usage: string,
-  at: Place<readonly T[]>,
-  items: Items<T>,
+  at: SpecField<readonly T[]>,
+  items: ListItemRules<T>,
   help: string,
 ): Flag[] {
   const { keyOf, removes = (key) => (item) => keyOf(item) === key } = items;
@@ -115,7 +117,11 @@ export function list<T>(
 }
 
 /** Adds or replaces list items. A replaced item keeps its position, so adding an existing one restarts no task. */
-export function add<T>(at: Place<readonly T[]>, items: Items<T>, added: readonly T[]): Change {
+export function add<T>(
+  at: SpecField<readonly T[]>,
+  items: ListItemRules<T>,
+  added: readonly T[],
+): SpecChange {
   const { keyOf, resolve = (item: T) => item } = items;
   return async (spec, context) => {
     const all = [...(at.read(spec) ?? [])];
@@ -127,14 +133,14 @@ export function add<T>(at: Place<readonly T[]>, items: Items<T>, added: readonly
 type TextMap = Readonly<Record<string, string>>;
 
 /** The same as {@link list}, for `key=value`. */
-export function map(usage: string, at: Place<TextMap>, help: string): Flag[] {
+export function map(usage: string, at: SpecField<TextMap>, help: string): Flag[] {
   return addAndRemove({ usage, help, read: (text) => setKey(at, text) }, "key", (key) => (spec) => {
     const kept = Object.entries(at.read(spec) ?? {}).filter(([name]) => name !== key);
     return at.write(spec, Object.fromEntries(kept));
   });
 }
 
-export function setKey(at: Place<TextMap>, text: string): Change {
+export function setKey(at: SpecField<TextMap>, text: string): SpecChange {
   const entry = pairs([text]);
   return (spec) => at.write(spec, { ...at.read(spec), ...entry });
 }

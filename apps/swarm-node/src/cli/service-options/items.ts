@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { ContainerSpecJson, MountJson, PortJson, TaskSpecJson } from "@waggle/client";
 import { isNotFound } from "@waggle/client/internal";
 import { withValue } from "../arguments.ts";
-import type { Context, Items } from "./flags.ts";
+import type { SpecChangeContext, ListItemRules } from "./flags.ts";
 import {
   bytes,
   count,
@@ -22,7 +22,7 @@ import {
 type ItemOf<T extends readonly unknown[] | undefined> = NonNullable<T>[number];
 
 /** Items that are used as they are written. */
-export function words(removedBy: string, read = (text: string) => text): Items<string> {
+export function words(removedBy: string, read = (text: string) => text): ListItemRules<string> {
   return { read: (text) => [read(text)], keyOf: String, removedBy };
 }
 
@@ -30,7 +30,7 @@ export function address(text: string): string {
   return isIP(text) === 0 ? refuse(`"${text}" is not an IP address.`) : text;
 }
 
-export const variables: Items<string> = {
+export const variables: ListItemRules<string> = {
   read: (text) => [/^[^=]/.test(text) ? text : refuse("write KEY=value.")],
   resolve: (entry, { io }) => withValue(entry, io.env),
   keyOf: (entry) => entry.replace(/=.*/s, ""),
@@ -38,7 +38,7 @@ export const variables: Items<string> = {
 };
 
 /** The spec has the lines of `/etc/hosts`. */
-export const hosts: Items<string> = {
+export const hosts: ListItemRules<string> = {
   read: (text) => {
     const [name, ip] = splitHost(text);
     return [`${address(ip ?? refuse("write NAME:ADDRESS, such as db:10.0.0.5."))} ${name}`];
@@ -63,7 +63,7 @@ const ulimitName = oneOf(
   ),
 );
 
-export const ulimits: Items<ItemOf<ContainerSpecJson["Ulimits"]>> = {
+export const ulimits: ListItemRules<ItemOf<ContainerSpecJson["Ulimits"]>> = {
   read: (text) => {
     const [, name, soft = "", hard = soft] = /^(\w+)=([^:]+)(?::(.+))?$/.exec(text) ?? [];
     if (name === undefined) refuse("write NAME=SOFT or NAME=SOFT:HARD, such as nofile=1024:4096.");
@@ -79,7 +79,7 @@ export const ulimits: Items<ItemOf<ContainerSpecJson["Ulimits"]>> = {
 
 type Resources = NonNullable<NonNullable<TaskSpecJson["Resources"]>["Reservations"]>;
 
-export const genericResources: Items<ItemOf<Resources["GenericResources"]>> = {
+export const genericResources: ListItemRules<ItemOf<Resources["GenericResources"]>> = {
   read: (text) =>
     text.split(",").map((part) => {
       const [kind, amount = ""] = splitPair(part);
@@ -89,7 +89,9 @@ export const genericResources: Items<ItemOf<Resources["GenericResources"]>> = {
   removedBy: "kind",
 };
 
-export const preferences: Items<ItemOf<NonNullable<TaskSpecJson["Placement"]>["Preferences"]>> = {
+export const preferences: ListItemRules<
+  ItemOf<NonNullable<TaskSpecJson["Placement"]>["Preferences"]>
+> = {
   read: (text) => {
     const label = /^spread=(.+)$/.exec(text)?.[1] ?? refuse("write spread=node.labels.KEY.");
     return [{ Spread: { SpreadDescriptor: label } }];
@@ -129,7 +131,7 @@ const MOUNT_FIELDS: Fields<MountJson> = {
   },
 };
 
-export const mounts: Items<MountJson> = {
+export const mounts: ListItemRules<MountJson> = {
   read: (text) => {
     const mount = { Type: "volume" as const, ...fields(text, MOUNT_FIELDS) };
     const { BindOptions: bind, VolumeOptions: volume, TmpfsOptions: tmpfs } = mount;
@@ -141,7 +143,7 @@ export const mounts: Items<MountJson> = {
   removedBy: "target",
 };
 
-export const devices: Items<ItemOf<ContainerSpecJson["Devices"]>> = {
+export const devices: ListItemRules<ItemOf<ContainerSpecJson["Devices"]>> = {
   read: (text) => {
     const [, PathOnHost, PathInContainer, CgroupPermissions] =
       /^(\/[^:]+)(?::(\/[^:]+))?(?::([rwm]{1,3}))?$/.exec(text) ?? [];
@@ -165,7 +167,7 @@ const PORT_FIELDS: Fields<PortJson> = {
   },
 };
 
-export const ports: Items<PortJson> = {
+export const ports: ListItemRules<PortJson> = {
   read: (text) =>
     (text.includes("=") ? [fields(text, PORT_FIELDS)] : readShortPorts(text)).map((given) =>
       given.TargetPort === undefined
@@ -221,7 +223,7 @@ const NETWORK_FIELDS: Fields<Partial<Attachment>> = {
   },
 };
 
-export const networks: Items<Attachment> = {
+export const networks: ListItemRules<Attachment> = {
   read: (text) => {
     const given = text.includes("=") ? fields(text, NETWORK_FIELDS) : { Target: text };
     const { Target: name = "" } = given;
@@ -234,7 +236,7 @@ export const networks: Items<Attachment> = {
 };
 
 /** Resolves a network name to its id. Specs store the names of predefined networks, because their ids differ between nodes. */
-async function networkId(name: string, { client }: Context): Promise<string> {
+async function networkId(name: string, { client }: SpecChangeContext): Promise<string> {
   if (["host", "bridge", "none"].includes(name)) return name;
   const found = await client.networks.inspect(name).catch((error: unknown) => {
     throw isNotFound(error) ? missing("network", name) : error;
@@ -264,7 +266,7 @@ function readFile(text: string): readonly [name: string, file: FileTarget] {
 }
 
 /** Resolves a secret or config by its exact name. Matching an id prefix could give a task the wrong secret. */
-async function fileId(kind: "secret" | "config", name: string, { client }: Context) {
+async function fileId(kind: "secret" | "config", name: string, { client }: SpecChangeContext) {
   const [found] = await client[`${kind}s`].list({ filters: { names: name } });
   if (found === undefined) throw missing(kind, name);
   return found.ID;
@@ -276,7 +278,7 @@ function missing(kind: string, name: string): Error {
   );
 }
 
-export const secrets: Items<ItemOf<ContainerSpecJson["Secrets"]>> = {
+export const secrets: ListItemRules<ItemOf<ContainerSpecJson["Secrets"]>> = {
   read: (text) => {
     const [name, file] = readFile(text);
     return [{ SecretID: "", SecretName: name, File: file }];
@@ -290,7 +292,7 @@ export const secrets: Items<ItemOf<ContainerSpecJson["Secrets"]>> = {
   removes: (name) => (known) => known.SecretName === name,
 };
 
-export const configs: Items<ItemOf<ContainerSpecJson["Configs"]>> = {
+export const configs: ListItemRules<ItemOf<ContainerSpecJson["Configs"]>> = {
   read: (text) => {
     const [name, file] = readFile(text);
     return [{ ConfigID: "", ConfigName: name, File: file }];

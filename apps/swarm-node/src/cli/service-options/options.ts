@@ -2,7 +2,7 @@ import type { ServiceSpecJson } from "@waggle/client";
 import { type Command, Option } from "commander";
 import { readCommandLine } from "../arguments.ts";
 import { OBJECT_NAME } from "../objects.ts";
-import type { Change, Context, Flag } from "./flags.ts";
+import type { SpecChange, SpecChangeContext, Flag } from "./flags.ts";
 import { SERVICE_OPTIONS } from "./table.ts";
 
 /** An option whose value is the list of its changes to a spec. */
@@ -12,7 +12,7 @@ class SpecOption extends Option {
     // `--no-healthcheck` is not the opposite of another option.
     this.negate = false;
     if (choices !== undefined) this.choices(choices);
-    this.conflicts([...conflicts]).argParser((text, before?: readonly Change[]) => [
+    this.conflicts([...conflicts]).argParser((text, before?: readonly SpecChange[]) => [
       ...(before ?? []),
       read(text, before === undefined),
     ]);
@@ -44,7 +44,7 @@ export function withUpdateOptions<T extends Command>(command: T): T {
 }
 
 /** The spec that a parsed command with {@link withCreateOptions} describes. */
-export function newSpec(command: Command, context: Context): Promise<ServiceSpecJson> {
+export function newSpec(command: Command, context: SpecChangeContext): Promise<ServiceSpecJson> {
   const [image, words] = command.processedArgs as [string, string[]];
   // The arguments of a container may be options of its entry point.
   const args = image === "process" ? readCommandLine(words, "the image") : words;
@@ -56,11 +56,11 @@ export function newSpec(command: Command, context: Context): Promise<ServiceSpec
 export async function changedSpec(
   spec: ServiceSpecJson,
   command: Command,
-  context: Context,
+  context: SpecChangeContext,
 ): Promise<ServiceSpecJson> {
   const changes = command.options
     .filter((option) => option instanceof SpecOption)
-    .flatMap((option) => (command.getOptionValue(option.attributeName()) ?? []) as Change[]);
+    .flatMap((option) => (command.getOptionValue(option.attributeName()) ?? []) as SpecChange[]);
   let changed = spec;
   for (const change of changes) changed = await change(changed, context);
   return changed;

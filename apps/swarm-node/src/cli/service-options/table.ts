@@ -6,11 +6,11 @@ import { splitWords } from "../arguments.ts";
 import { changedMode, MODES } from "../commands/service-mode.ts";
 import {
   add,
-  type Change,
+  type SpecChange,
   type Flag,
   list,
   map,
-  type Place,
+  type SpecField,
   service,
   set,
   setKey,
@@ -127,7 +127,7 @@ export const SERVICE_OPTIONS: Readonly<Record<string, readonly (Flag | readonly 
 };
 
 // oxfmt-ignore
-function rollout(name: string, at: Place<UpdateConfigJson>, actions: NonNullable<UpdateConfigJson["FailureAction"]>[]): Flag[] {
+function rollout(name: string, at: SpecField<UpdateConfigJson>, actions: NonNullable<UpdateConfigJson["FailureAction"]>[]): Flag[] {
   return [
     value(`--${name}-parallelism <number>`, at.at("Parallelism"), count, "number of tasks to replace concurrently; 0: all"),
     value(`--${name}-delay <duration>`, at.at("Delay"), duration, "delay between two replacements"),
@@ -139,7 +139,7 @@ function rollout(name: string, at: Place<UpdateConfigJson>, actions: NonNullable
 }
 
 function inMode(usage: string, key: "replicas" | "maxConcurrent", help: string): Flag {
-  const read = (text: string): Change => {
+  const read = (text: string): SpecChange => {
     const change = { [key]: count(text) };
     return (spec) => ({ ...spec, Mode: changedMode(spec.Mode ?? MODES.replicated, change) });
   };
@@ -153,7 +153,7 @@ function alsoInUpdate(flags: readonly Flag[]): Flag[] {
   return [...flags, ...more.map((flag): Flag => ({ ...flag, only: "update", help }))];
 }
 
-function forceUpdate(...[spec]: Parameters<Change>): ReturnType<Change> {
+function forceUpdate(...[spec]: Parameters<SpecChange>): ReturnType<SpecChange> {
   const counter = task.at("ForceUpdate");
   return counter.write(spec, (counter.read(spec) ?? 0) + 1);
 }
@@ -165,12 +165,12 @@ function platforms(text: string): { OS: string; Architecture: string }[] {
   return [{ OS, Architecture }];
 }
 
-function replaceConstraints(text: string, isFirst: boolean): Change {
+function replaceConstraints(text: string, isFirst: boolean): SpecChange {
   return isFirst ? set(constraints, [text]) : add(constraints, expressions, [text]);
 }
 
 /** Adds the variables of a file. As with docker, values are taken as they are, with their quotes. A name without a value is skipped if it is unset. */
-function addVariablesOf(file: string): Change {
+function addVariablesOf(file: string): SpecChange {
   return async (spec, context) => {
     const lines = (await readText(file, context.io)).split(/\r?\n/).map((line) => line.trimStart());
     const wrong = lines.findIndex((line) => !/^($|#|[^\s=]+(=|$))/.test(line));
@@ -193,9 +193,9 @@ function capability(
 ): Flag[] {
   const [at, other] = [container.at(own), container.at(opposite)];
   const nameOf = (text: string): string => text.toUpperCase().replace(/^(?!CAP_|ALL$)/, "CAP_");
-  const create = (text: string): Change => add(at, items.words(""), [nameOf(text)]);
+  const create = (text: string): SpecChange => add(at, items.words(""), [nameOf(text)]);
   const update =
-    (text: string): Change =>
+    (text: string): SpecChange =>
     (spec, context) => {
       if (nameOf(text) === "CAP_RESET") return at.write(spec, []);
       const before = other.read(spec) ?? [];
@@ -220,7 +220,7 @@ function healthCheck(flags: readonly Flag[]): Flag[] {
         change(test.read(spec)?.[0] === "NONE" ? test.write(spec, []) : spec, context);
     },
   });
-  const read = (): Change => set(health, { Test: ["NONE"] });
+  const read = (): SpecChange => set(health, { Test: ["NONE"] });
   return [
     ...flags.map(enabling),
     { usage: "--no-healthcheck", help: "disable health checks, including the image's", read },

@@ -1,11 +1,11 @@
 import { type Finding, type Host, OPEN_FIREWALLS, systemDisk } from "@waggle/node/internal";
 import { describeLostAddress, isLost, readAddressRecord } from "@waggle/node/maintenance";
 import { reportOn } from "./report.ts";
-import type { Subject } from "./subject.ts";
+import type { LocalNodeFacts } from "./local-node-facts.ts";
 
 /** Whether the machine still has the address of a node that does not run. A running one reports that itself. */
 export async function checkAddress(
-  { running, identity, address }: Pick<Subject, "running" | "identity" | "address">,
+  { running, identity, address }: Pick<LocalNodeFacts, "running" | "identity" | "address">,
   dataDirectory: string,
   host: Host,
 ): Promise<Finding[]> {
@@ -21,7 +21,7 @@ export async function checkAddress(
 export function checkAddressIsKnown({
   running,
   address,
-}: Pick<Subject, "running" | "address">): Finding[] {
+}: Pick<LocalNodeFacts, "running" | "address">): Finding[] {
   const { NodeID: id, RemoteManagers: managers, Error: error } = running?.swarm ?? {};
   const known = managers?.find(({ NodeID }) => NodeID === id)?.Addr;
   if (!error || address === undefined || known === undefined || known === address) return [];

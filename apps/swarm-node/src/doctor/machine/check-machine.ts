@@ -21,7 +21,7 @@ import { checkDisk } from "./disk.ts";
 import { checkManagerPort, checkMtu, checkNames, checkPort, ownPortOf } from "./network.ts";
 import { reportOn } from "./report.ts";
 import { checkDockerSwarm, checkEngine, checkPrograms, type EngineChoice } from "./software.ts";
-import { readSubject, type Subject } from "./subject.ts";
+import { readLocalNodeFacts, type LocalNodeFacts } from "./local-node-facts.ts";
 import { checkVersions } from "./versions.ts";
 
 export interface MachineOptions {
@@ -43,7 +43,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     const { host, port = DEFAULT_PORT } = readTypedAddress(text, "--manager");
     return formatAddress({ host, port });
   });
-  const subject = await readSubject(options.dataDirectory, options.socketPath);
+  const subject = await readLocalNodeFacts(options.dataDirectory, options.socketPath);
   const { running, address } = subject;
   const managers = [...new Set([...given, ...subject.managers])].slice(0, DOCTOR_MANAGERS_MAX);
   const [port, probes, names, mtu, engine, dockerSwarm] = await Promise.all([
@@ -68,9 +68,9 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...names,
     ...(process.platform === "linux" && isRoot() ? await checkPrograms() : []),
     ...mtu,
-    ...(await encryptionOf(subject, options.socketPath)),
+    ...(await checkSwarmEncryption(subject, options.socketPath)),
     checkClock(probes),
-    ...(await certificatesOf(subject, probes)),
+    ...(await readOwnCertificates(subject, probes)),
     // Last and alone, so that other checks do not slow it down.
     ...(await checkDisk(options.dataDirectory, address !== undefined && !subject.isManager)),
     engine,
@@ -80,8 +80,8 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
 }
 
 /** Checks network encryption. Only a manager knows the networks of the swarm. If it does not answer, another finding reports that. */
-async function encryptionOf(
-  { running, identity }: Subject,
+async function checkSwarmEncryption(
+  { running, identity }: LocalNodeFacts,
   socketPath: string,
 ): Promise<Finding[]> {
   if (identity?.trust?.encryptNetworks === true) return isRoot() ? checkWireGuard() : [];
@@ -108,8 +108,8 @@ export function checkManagerCount(count = 0): Finding[] {
   return message === undefined ? [] : [reportOn("managers").warning(message)];
 }
 
-async function certificatesOf(
-  subject: Subject,
+async function readOwnCertificates(
+  subject: LocalNodeFacts,
   probes: readonly ManagerProbe[],
 ): Promise<Finding[]> {
   const { identity, address, running } = subject;

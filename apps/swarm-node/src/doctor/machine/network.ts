@@ -21,13 +21,13 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { codeOf, messageOf } from "../../errors.ts";
 import { DOCTOR_LOOKUP_WARNING_MS, DOCTOR_MTU_MIN } from "../../limits.ts";
 import { reportOn } from "./report.ts";
-import type { Subject } from "./subject.ts";
+import type { LocalNodeFacts } from "./local-node-facts.ts";
 
 const report = reportOn("port");
 
 /** Checks the port of this machine's node. `given` is the listen address as typed by the user. */
 export async function checkPort(
-  { running, identity, address }: Subject,
+  { running, identity, address }: LocalNodeFacts,
   given: string | undefined,
 ): Promise<Finding> {
   const state = running?.swarm.LocalNodeState ?? "inactive";

@@ -5,12 +5,12 @@ import { codeOf } from "../../errors.ts";
 import { DATA_PATH_PORT, LISTEN_BESIDE_DOCKER } from "./docker-swarm.ts";
 import { reportOn } from "./report.ts";
 import {
-  askSocket,
+  querySocket,
   dockerSwarmPortOf,
   ownComponent,
-  type SocketAnswer,
-  type Subject,
-} from "./subject.ts";
+  type SocketInfo,
+  type LocalNodeFacts,
+} from "./local-node-facts.ts";
 
 /** The oldest supported minor API version: that of Docker Engine 20.10. */
 const ENGINE_API_MINOR_MIN = 41;
@@ -26,13 +26,13 @@ export interface EngineChoice {
 
 export async function checkEngine(
   { socket, isGiven }: EngineChoice,
-  running: SocketAnswer | undefined,
+  running: SocketInfo | undefined,
 ): Promise<Finding> {
   if (!isGiven && running !== undefined && ownComponent(running) !== undefined)
     return judgeVersion(running);
   if (socket === undefined)
     return engine.ok("none, so this node runs only tasks with the image `process`");
-  const answer = await askSocket(socket);
+  const answer = await querySocket(socket);
   if (answer instanceof Error) {
     const isForbidden = existsSync(socket) && codeOf(answer) === "EACCES";
     const fix = isForbidden
@@ -43,7 +43,7 @@ export async function checkEngine(
   return judgeVersion(answer);
 }
 
-function judgeVersion({ version: { Version: version, ApiVersion: api } }: SocketAnswer): Finding {
+function judgeVersion({ version: { Version: version, ApiVersion: api } }: SocketInfo): Finding {
   if (Number(api.split(".")[1]) >= ENGINE_API_MINOR_MIN) return engine.ok(`version ${version}`);
   return engine.fault(`version ${version} is too old`, "install 20.10 or later");
 }
@@ -51,9 +51,9 @@ function judgeVersion({ version: { Version: version, ApiVersion: api } }: Socket
 /** Checks for conflicts with Docker Swarm. The Engine may be in one, if the two swarms use different ports. */
 export async function checkDockerSwarm(
   { socket }: EngineChoice,
-  { identity }: Pick<Subject, "identity">,
+  { identity }: Pick<LocalNodeFacts, "identity">,
 ): Promise<Finding[]> {
-  const port = socket === undefined ? undefined : dockerSwarmPortOf(await askSocket(socket));
+  const port = socket === undefined ? undefined : dockerSwarmPortOf(await querySocket(socket));
   if (port === undefined) return [];
   const { ok, fault } = reportOn("docker-swarm", "Docker Swarm");
   if (identity === undefined)

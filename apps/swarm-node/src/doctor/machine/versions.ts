@@ -1,14 +1,14 @@
 import type { Finding } from "@waggle/node/internal";
 import { VERSION } from "../../version.ts";
 import { reportOn } from "./report.ts";
-import { ownComponent, type SocketAnswer } from "./subject.ts";
+import { ownComponent, type SocketInfo } from "./local-node-facts.ts";
 
 const NEW_RUNTIME =
   "swarm-node machine update, or swarm-node machine add, with Waggle's newest release. Both bring their own Node.js";
 
 /** Compares the releases of this command and of the running node, and checks the Node.js of each. */
 export function checkVersions(
-  running: SocketAnswer | undefined,
+  running: SocketInfo | undefined,
   nowMs: number = Date.now(),
   ownRuntime: string = process.versions.node,
 ): Finding[] {
@@ -26,7 +26,7 @@ export function checkVersions(
 }
 
 /** The node's Node.js version. A node without a Docker Engine reports it in the field for Docker's Go version. */
-function runtimeOf({ version }: SocketAnswer): string | undefined {
+function runtimeOf({ version }: SocketInfo): string | undefined {
   const own = version.Components?.find(({ Name: name }) => name === "Waggle");
   return /^node v(\d\S*)$/.exec(String(own?.Details?.["Runtime"] ?? version["GoVersion"]))?.[1];
 }

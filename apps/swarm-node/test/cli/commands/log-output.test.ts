@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { type LogOptions, printFound } from "../../../src/cli/commands/log-output.ts";
+import { type LogOptions, printLogEntries } from "../../../src/cli/commands/log-output.ts";
 import { createProgressPrinter } from "../../../src/deploy/progress.ts";
 import type { CliIo } from "../../../src/io/cli-io.ts";
 
@@ -19,7 +19,7 @@ function setup(terminals = { out: true, err: true }) {
       ["stdout", "stderr"].map((stream) => ({ text, stream, node: "n1" })),
     );
     const defaults = { format: "table", follow: false, timestamps: false, raw: true } as const;
-    await printFound(Readable.from(lines), { ...defaults, ...options }, io);
+    await printLogEntries(Readable.from(lines), { ...defaults, ...options }, io);
     return printed;
   };
   return { io, printed, log };

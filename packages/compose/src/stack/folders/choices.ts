@@ -1,8 +1,8 @@
 import { resolve } from "node:path";
 import type { Project } from "../../model/project.ts";
-import type { Report } from "../report.ts";
+import type { Diagnostics } from "../diagnostics.ts";
 import { STANDBY_KEY } from "../standby-settings.ts";
-import { pathWithin, type Use } from "./paths.ts";
+import { pathWithin, type RelativeMount } from "./paths.ts";
 
 const CHOICES = ["files", "volume", "empty"] as const;
 
@@ -12,8 +12,8 @@ export type FolderChoice = (typeof CHOICES)[number];
 /** Reads `x-folders`. The keys of the result are absolute paths. */
 export function choicesOf(
   project: Project,
-  uses: readonly Use[],
-  root: Report,
+  uses: readonly RelativeMount[],
+  root: Diagnostics,
 ): Map<string, FolderChoice> {
   const choices = new Map<string, FolderChoice>();
   const given = project.model["x-folders"] ?? {};
@@ -39,7 +39,7 @@ export function choicesOf(
 }
 
 /** An entry is a choice, or a mapping with `type` and `x-standby`. */
-function typeOf(entry: unknown, report: Report): unknown {
+function typeOf(entry: unknown, report: Diagnostics): unknown {
   if (typeof entry !== "object" || entry === null || Array.isArray(entry)) return entry;
   for (const key of Object.keys(entry).filter((each) => each !== "type" && each !== STANDBY_KEY))
     report.at(key).refuse(`unknown key. Write \`type\` or \`${STANDBY_KEY}\``);

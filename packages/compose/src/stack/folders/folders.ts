@@ -4,19 +4,19 @@ import { readdir } from "node:fs/promises";
 import { basename, dirname, relative } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
-import type { Report } from "../report.ts";
+import type { Diagnostics } from "../diagnostics.ts";
 import type { FolderVolume } from "../translation.ts";
 import { choicesOf, type FolderChoice } from "./choices.ts";
-import type { History } from "./history.ts";
+import type { MountHistory } from "./history.ts";
 import {
   isInside,
   nameOfFileVolume,
   nameOfPath,
   pathWithin,
-  shownPath,
-  statOf,
-  type Use,
-  usesOf,
+  displayPath,
+  tryStat,
+  type RelativeMount,
+  relativeMountsOf,
 } from "./paths.ts";
 
 // Guesses whether a folder holds data, if neither `x-folders` nor an earlier deployment decides it. A wrong guess drops no file, and has a notice.
@@ -49,28 +49,32 @@ async function isData(
 }
 
 /** How a project path is stored on the nodes, and why. */
-export type Place = { readonly reason: "chosen" | "earlier" | "guessed" } & (
+export type PathStorage = { readonly reason: "chosen" | "earlier" | "guessed" } & (
   | { readonly kind: "files" }
   | { readonly kind: "volume"; readonly volume: FolderVolume; readonly subpath: string }
 );
 
 /** Decides how each relative path of a project is stored on the nodes. The decision applies to all services, including those that only read the path. */
-export class Folders {
-  readonly history: History;
-  readonly uses: readonly Use[];
+export class ProjectFolders {
+  readonly history: MountHistory;
+  readonly uses: readonly RelativeMount[];
   readonly #project: Project;
   readonly #choices: ReadonlyMap<string, FolderChoice>;
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, PathStorage>();
 
-  private constructor(project: Project, history: History, root: Report) {
+  private constructor(project: Project, history: MountHistory, root: Diagnostics) {
     this.#project = project;
     this.history = history;
-    this.uses = usesOf(project);
+    this.uses = relativeMountsOf(project);
     this.#choices = choicesOf(project, this.uses, root);
   }
 
-  static async decide(project: Project, history: History, root: Report): Promise<Folders> {
-    const folders = new Folders(project, history, root);
+  static async decide(
+    project: Project,
+    history: MountHistory,
+    root: Diagnostics,
+  ): Promise<ProjectFolders> {
+    const folders = new ProjectFolders(project, history, root);
     const { uses } = folders;
     // The service that made a volume of an outer or inner folder may be gone.
     const paths = new Set(uses.flatMap((use) => [use.path, ...history.volumesInside(use)]));
@@ -89,7 +93,7 @@ export class Folders {
     );
   }
 
-  placeOf(path: string): Place {
+  placeOf(path: string): PathStorage {
     return this.#places.get(path) ?? { kind: "files", reason: "guessed" };
   }
 
@@ -108,7 +112,7 @@ export class Folders {
   get leftVolumes(): Pick<FolderVolume, "shown" | "name">[] {
     return [...this.#places].flatMap(([path, { kind }]) => {
       const name = kind === "files" ? this.#mountedVolumeOf(path) : undefined;
-      return name === undefined ? [] : { shown: shownPath(this.#project, path), name };
+      return name === undefined ? [] : { shown: displayPath(this.#project, path), name };
     });
   }
 
@@ -123,7 +127,7 @@ export class Folders {
     return folder === dirname(folder) ? undefined : this.#mountedVolumeOf(path, dirname(folder));
   }
 
-  async #decide(path: string, all: readonly string[]): Promise<Place | undefined> {
+  async #decide(path: string, all: readonly string[]): Promise<PathStorage | undefined> {
     const choice = this.#choices.get(path);
     if (choice === "files") return { kind: "files", reason: "chosen" };
     const uses = this.uses.filter((use) => use.path === path);
@@ -131,7 +135,7 @@ export class Folders {
     if (choice === undefined && !isInVolume && this.history.isSentAsFiles(path, uses))
       return { kind: "files", reason: "earlier" };
     const reason = choice === undefined ? "guessed" : "chosen";
-    const stats = await statOf(path);
+    const stats = await tryStat(path);
     const isFolder = stats?.isDirectory() ?? true;
     if (stats?.isDirectory() !== true && this.history.fileVolumeOf(path) !== undefined)
       return { ...this.#fileVolume(path), reason: choice ? "chosen" : "earlier" };
@@ -146,7 +150,7 @@ export class Folders {
         choice === undefined ? uses.some((use) => this.#writesData(use)) : choice === "volume";
       return isVolume ? { ...this.#fileVolume(path), reason } : { kind: "files", reason };
     }
-    const owner = (await statOf(this.#project.directory))?.uid;
+    const owner = (await tryStat(this.#project.directory))?.uid;
     // Whatever its name, the project itself is code.
     const isProject = pathWithin(path, this.#project.directory) !== undefined;
     const guesses = uses.map(
@@ -159,7 +163,7 @@ export class Folders {
   }
 
   /** Whether this mount writes a data file that needs a volume. Processes have no volumes, and those of global services cannot be filled. */
-  #writesData({ key, path, mount }: Use): boolean {
+  #writesData({ key, path, mount }: RelativeMount): boolean {
     const { image, deploy } = this.#project.model.services[key] ?? {};
     if (image === "process" || deploy?.mode?.startsWith("global") === true) return false;
     return mount.read_only !== true && DATA_FILE_NAME.test(basename(path));
@@ -180,7 +184,7 @@ export class Folders {
     const volume: FolderVolume = {
       name,
       path,
-      shown: shownPath(this.#project, path),
+      shown: displayPath(this.#project, path),
       isNew: this.history.volumeOf(path) === undefined,
       isFilled: this.#choices.get(path) !== "empty",
     };

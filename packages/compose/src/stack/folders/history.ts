@@ -4,13 +4,19 @@ import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { literal } from "../text.ts";
 import type { Deployed } from "../translation.ts";
-import { nameOfFileVolume, nameOfPath, pathWithin, shownPath, type Use } from "./paths.ts";
+import {
+  nameOfFileVolume,
+  nameOfPath,
+  pathWithin,
+  displayPath,
+  type RelativeMount,
+} from "./paths.ts";
 
 /** On a service: the folders that it gets as files, as a JSON list. The digest of a bundle does not name its folder. */
 export const FOLDERS_LABEL = "waggle.folders";
 
 /** Looks up how the deployed stack mounts the project's paths. */
-export class History {
+export class MountHistory {
   readonly #project: Project;
   readonly #deployed: Deployed;
 
@@ -80,8 +86,8 @@ export class History {
   }
 
   /** Whether a service gets the path as a bundle, config or secret. */
-  isSentAsFiles(path: string, uses: readonly Use[]): boolean {
-    const listed = JSON.stringify(shownPath(this.#project, path));
+  isSentAsFiles(path: string, uses: readonly RelativeMount[]): boolean {
+    const listed = JSON.stringify(displayPath(this.#project, path));
     if (this.#deployed.services.some(({ Labels }) => Labels?.[FOLDERS_LABEL]?.includes(listed)))
       return true;
     return uses.some(({ service, mount: { target = "" } }) => {
@@ -95,7 +101,7 @@ export class History {
   }
 
   /** The folders in this one whose own volumes the service has mounted in it. The file may no longer name them. */
-  volumesInside({ service, path, mount: { target = "" } }: Use): string[] {
+  volumesInside({ service, path, mount: { target = "" } }: RelativeMount): string[] {
     const { Mounts = [] } = this.#specOf(service)?.TaskTemplate.ContainerSpec ?? {};
     return Mounts.flatMap(({ Source, Target = "" }) => {
       const inner = join(path, pathWithin(target, Target) ?? "");

@@ -9,7 +9,7 @@ import { FILE_NAME_LENGTH_MAX } from "../limits.ts";
 import { distinctName, serviceName } from "../text.ts";
 
 /** A relative bind mount of a service. */
-export interface Use {
+export interface RelativeMount {
   /** The service's key, such as `api`. */
   readonly key: string;
   /** The service's name in the swarm, such as `shop_api`. */
@@ -20,7 +20,7 @@ export interface Use {
 }
 
 /** All relative bind mounts of the project. */
-export function usesOf(project: Project): Use[] {
+export function relativeMountsOf(project: Project): RelativeMount[] {
   const { name, services } = project.model;
   return Object.entries(services).flatMap(([key, { volumes = [] }]) => {
     const service = serviceName(name, key);
@@ -36,7 +36,7 @@ export function isProjectPath(project: Project, { type }: Mount, path: Path): bo
 }
 
 /** Formats a path for messages, such as `./data` or `../shared`. */
-export function shownPath({ directory }: Project, path: string): string {
+export function displayPath({ directory }: Project, path: string): string {
   const way = relative(directory, path).replaceAll(sep, "/");
   return way === ".." || way.startsWith("../") ? way : `./${way}`;
 }
@@ -66,6 +66,6 @@ export function isInside(folder: string, path: string): boolean {
 }
 
 /** Stats a path. An inaccessible path counts as missing: only a container can have made it so. */
-export function statOf(path: string): Promise<Stats | undefined> {
+export function tryStat(path: string): Promise<Stats | undefined> {
   return stat(path).catch(() => undefined);
 }

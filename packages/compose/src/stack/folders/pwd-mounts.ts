@@ -3,14 +3,14 @@ import { realpath } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
-import type { Report } from "../report.ts";
+import type { Diagnostics } from "../diagnostics.ts";
 import { literal, serviceName } from "../text.ts";
-import type { History } from "./history.ts";
-import { pathWithin, shownPath, statOf } from "./paths.ts";
+import type { MountHistory } from "./history.ts";
+import { pathWithin, displayPath, tryStat } from "./paths.ts";
 
 interface PwdMount {
   readonly mount: Mount;
-  readonly report: Report;
+  readonly report: Diagnostics;
   /** The source, as if it were written as a relative path. */
   readonly local: string;
   /** The host path that the deployed stack uses for it. */
@@ -20,8 +20,8 @@ interface PwdMount {
 /** Returns the project with bind mounts that begin with `${PWD}` treated as relative, unless the deployed stack already uses them as host paths. */
 export async function withPwdMounts(
   project: Project,
-  history: History,
-  root: Report,
+  history: MountHistory,
+  root: Diagnostics,
 ): Promise<Project> {
   const mounts = await pwdMountsOf(project, history, root);
   const sources = new Map<Mount, string>();
@@ -32,7 +32,7 @@ export async function withPwdMounts(
     if (kept === undefined) relatives.add([...report.path, "source"].join("/"));
     else
       report.notice(
-        `${kept} stays a path of the nodes, because the stack may have data there. To keep it, write that path. To use the files of this machine instead, write ${shownPath(project, local)}`,
+        `${kept} stays a path of the nodes, because the stack may have data there. To keep it, write that path. To use the files of this machine instead, write ${displayPath(project, local)}`,
       );
   }
   const services = Object.entries(project.model.services).map(([key, service]) => {
@@ -49,7 +49,11 @@ export async function withPwdMounts(
   };
 }
 
-async function pwdMountsOf(project: Project, history: History, root: Report): Promise<PwdMount[]> {
+async function pwdMountsOf(
+  project: Project,
+  history: MountHistory,
+  root: Diagnostics,
+): Promise<PwdMount[]> {
   const { PWD: pwd = "" } = project.env;
   const found: PwdMount[] = [];
   for (const [key, { volumes = [] }] of Object.entries(project.model.services)) {
@@ -58,9 +62,9 @@ async function pwdMountsOf(project: Project, history: History, root: Report): Pr
       if (mount.type !== "bind" || project.beganWithPwd?.([...report.path, "source"]) !== true)
         continue;
       // A user who sets PWD to a folder that this machine lacks means a folder of the nodes.
-      if ((await statOf(pwd)) === undefined) continue;
+      if ((await tryStat(pwd)) === undefined) continue;
       const { source = "", target = "" } = mount;
-      const local = await localPathOf(project, pwd, source);
+      const local = await resolveLocalPath(project, pwd, source);
       const bound = history.boundPathAt(serviceName(project.model.name, key), literal(target));
       // Another machine may have deployed the stack from another folder.
       const isBound = bound?.endsWith(source.slice(pwd.length)) === true;
@@ -73,7 +77,11 @@ async function pwdMountsOf(project: Project, history: History, root: Report): Pr
 }
 
 /** Resolves a source that begins with PWD. The shell's PWD keeps symbolic links. The name of a volume must not depend on them. */
-async function localPathOf({ directory }: Project, pwd: string, source: string): Promise<string> {
+async function resolveLocalPath(
+  { directory }: Project,
+  pwd: string,
+  source: string,
+): Promise<string> {
   const path = resolve(await realpath(pwd), relative(pwd, source));
   const way = pathWithin(await realpath(directory), path);
   return way === undefined ? path : join(directory, way);

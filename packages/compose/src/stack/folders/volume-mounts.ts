@@ -3,28 +3,28 @@ import { posix, relative } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { MountJson } from "@waggle/client";
 import type { Mount } from "../../model/service.ts";
-import type { Context } from "../context.ts";
-import type { Report } from "../report.ts";
+import type { ServiceContext } from "../context.ts";
+import type { Diagnostics } from "../diagnostics.ts";
 import { literal, STACK_LABEL } from "../text.ts";
 import type { FolderVolume } from "../translation.ts";
 import { howToSend } from "./advice.ts";
-import type { Place } from "./folders.ts";
-import { isInside, nameOfPath, pathWithin, shownPath, statOf } from "./paths.ts";
+import type { PathStorage } from "./folders.ts";
+import { isInside, nameOfPath, pathWithin, displayPath, tryStat } from "./paths.ts";
 
 /** Nodes create the subpath of a mount with this label if it is missing. */
 const CREATE_SUBPATH_LABEL = "waggle.create-subpath";
 
 /** Translates the mount of a path whose place is a volume. */
 export async function folderVolumeMount(
-  context: Context,
+  context: ServiceContext,
   mount: Mount,
-  { volume, subpath, reason }: Place & { kind: "volume" },
-  report: Report,
+  { volume, subpath, reason }: PathStorage & { kind: "volume" },
+  report: Diagnostics,
 ): Promise<MountJson> {
   const { project, folders, isProcess } = context;
   const { source = "", target = "", read_only: ReadOnly } = mount;
-  const shown = shownPath(project, source);
-  const stats = await statOf(source);
+  const shown = displayPath(project, source);
+  const stats = await tryStat(source);
   const instead = howToSend(context, shown, stats);
   if (isProcess)
     report.refuse(
@@ -59,7 +59,7 @@ export async function folderVolumeMount(
 
 /** Mounts a whole volume. Without `NoCopy`, the Engine gives an empty volume the files and the owner of the image's folder. A bind mount never gets those. */
 async function wholeVolume(
-  { project, folders }: Context,
+  { project, folders }: ServiceContext,
   { name, path, file, isFilled }: FolderVolume,
 ): Promise<MountJson> {
   const Labels = { [STACK_LABEL]: project.model.name };
@@ -68,14 +68,14 @@ async function wholeVolume(
   const earlier = folders.history.mountsOf(name).find(({ VolumeOptions: at }) => !at?.Subpath);
   const isOwn =
     earlier === undefined
-      ? isFilled && (await statOf(path)) !== undefined
+      ? isFilled && (await tryStat(path)) !== undefined
       : earlier.VolumeOptions?.NoCopy === true;
   return { Type: "volume", Source: name, VolumeOptions: { NoCopy: isOwn || undefined, Labels } };
 }
 
 /** Returns the additional mounts for subfolders that have their own volumes. `mounts` are the service's existing mounts. */
 export async function innerMounts(
-  context: Context,
+  context: ServiceContext,
   mounts: readonly MountJson[],
 ): Promise<MountJson[]> {
   const { project, folders, service, key } = context;
@@ -96,7 +96,7 @@ export async function innerMounts(
         inner.push({ Target: literal(place), ReadOnly, ...(await wholeVolume(context, volume)) });
       if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0)
         continue;
-      const subject = `${volume.shown} lies within ${shownPath(project, path)}`;
+      const subject = `${volume.shown} lies within ${displayPath(project, path)}`;
       report.notice(
         why === undefined
           ? `${subject}, so its volume ${volume.name} is mounted at ${place}, and the service runs on the node of that volume`
@@ -109,7 +109,7 @@ export async function innerMounts(
 
 /** Why the service cannot have this volume inside of the folder. */
 function whyApart(
-  { project, folders, service, name, isProcess }: Context,
+  { project, folders, service, name, isProcess }: ServiceContext,
   folder: string,
   volume: FolderVolume,
   mounts: readonly MountJson[],

@@ -1,16 +1,16 @@
-import { askForJson } from "../../engine/ask-engine.ts";
+import { queryEngineJson } from "../../engine/query-engine.ts";
 import { forwardToEngine, requireEngine } from "../../engine/forward.ts";
 import {
   ENGINE_NETWORK_PREFIX,
-  findNamedNodeNetwork,
+  findNodeNetworkStrictly,
   swarmNetworkIdOf,
 } from "../../engine/node-networks.ts";
-import { passBack, passOnChanged } from "../../engine/pass-on.ts";
+import { proxyResponse, proxyModifiedRequest } from "../../engine/proxy.ts";
 import { EngineApiError, toApiError, unimplemented } from "../../errors.ts";
 import { parseJson, readBytes } from "../../http/body.ts";
 import type { Exchange, Reply } from "../../http/exchange.ts";
 import { spelledAs } from "../../json/codec.ts";
-import { optional, text, texts } from "../../json/values.ts";
+import { zeroAsAbsent, text, texts } from "../../json/values.ts";
 import { CONTAINER_NETWORKS_MAX } from "../../limits.ts";
 import type { EnginePorts, PreparedEndpoint, WantedEndpoint } from "../../ports.ts";
 import type { Router } from "../../server/router.ts";
@@ -54,14 +54,14 @@ async function createContainer(exchange: Exchange): Promise<Reply> {
       if (endpoint !== undefined) prepared.set(name, endpoint);
     }
     if (prepared.size === 0) return undefined;
-    return passOnChanged(engine, exchange, { body: withEndpoints(body, wanted, prepared) });
+    return proxyModifiedRequest(engine, exchange, { body: withEndpoints(body, wanted, prepared) });
   };
   const answer = await send().finally(() =>
     Promise.all(Array.from(prepared.values(), (endpoint) => endpoint.finish())),
   );
   return answer === undefined
     ? forwardToEngine(exchange, bytes)
-    : passBack(answer, exchange.response);
+    : proxyResponse(answer, exchange.response);
 }
 
 /** `docker network connect`. */
@@ -75,20 +75,20 @@ async function connectContainer(exchange: Exchange): Promise<Reply> {
   if (endpoint === undefined) return forwardToEngine(exchange, bytes);
   const send = async () => {
     refuseTask(await inspect(exchange, body["Container"]), name);
-    return passOnChanged(engine, exchange, {
+    return proxyModifiedRequest(engine, exchange, {
       path: pathFor(exchange, endpoint.engineNetwork),
       body: { ...body, EndpointConfig: settingsFor(settings, endpoint) },
     });
   };
   const answer = await send().finally(() => endpoint.finish());
   if ((answer.statusCode ?? 0) >= 500) await undoConnect(exchange, body["Container"], endpoint);
-  return passBack(answer, exchange.response);
+  return proxyResponse(answer, exchange.response);
 }
 
 /** Inspects a container. The result has no fields if the Engine does not know it. */
 async function inspect({ ports }: Exchange, container: unknown): Promise<Fields> {
   const path = `/containers/${encodeURIComponent(String(container))}/json`;
-  return fieldsOf(await askForJson(ports, path));
+  return fieldsOf(await queryEngineJson(ports, path));
 }
 
 /** Refuses to connect a task's container to another network. Its address there would count as free, and be allocated twice. */
@@ -115,7 +115,7 @@ async function undoConnect(
     fieldsOf(fieldsOf(fields)["IPAMConfig"])["IPv4Address"];
   // With another address, it was connected before.
   if (addressIn(fieldsOf(networks)[engineNetwork]) !== addressIn(settings)) return;
-  const answer = await passOnChanged(requireEngine(exchange.ports), exchange, {
+  const answer = await proxyModifiedRequest(requireEngine(exchange.ports), exchange, {
     path: `/networks/${engineNetwork}/disconnect`,
     body: { Container: container, Force: true },
   });
@@ -135,14 +135,14 @@ async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   const attachments = ports.attachments?.();
   const name = params["id"] ?? "";
   const network = attachments?.networks().find(({ id, spec }) => name === id || name === spec.name);
-  if (network === undefined || (await findNamedNodeNetwork(ports, name)) !== undefined)
+  if (network === undefined || (await findNodeNetworkStrictly(ports, name)) !== undefined)
     return forwardToEngine(exchange);
-  const answer = await passOnChanged(engine, exchange, {
+  const answer = await proxyModifiedRequest(engine, exchange, {
     path: pathFor(exchange, ENGINE_NETWORK_PREFIX + network.id),
     body: fieldsOf(parseJson(request, await readBytes(request))),
   });
   await attachments?.synchronise();
-  return passBack(answer, response);
+  return proxyResponse(answer, response);
 }
 
 /** Returns `undefined` unless the name is that of a swarm network. As in Docker, a network of this node comes first. */
@@ -154,14 +154,14 @@ async function prepare(
 ): Promise<PreparedEndpoint | undefined> {
   const attachments = ports.attachments?.();
   if (attachments === undefined || ENGINE_MODES.test(name)) return undefined;
-  const ofNode = await findNamedNodeNetwork(ports, name);
+  const ofNode = await findNodeNetworkStrictly(ports, name);
   // Tools that copy a container use the Engine's name for the swarm's network.
   const network = ofNode === undefined ? name : swarmNetworkIdOf(ofNode);
   if (network === undefined) return undefined;
   const addresses = fieldsOf(settings["IPAMConfig"]);
   const wanted = {
     network,
-    address: optional(text).read(addresses["IPv4Address"], "IPv4Address"),
+    address: zeroAsAbsent(text).read(addresses["IPv4Address"], "IPv4Address"),
     aliases: [...texts.read(settings["Aliases"], "Aliases"), ...hostnamesOf(newContainer)],
     ...(newContainer && { dns: dnsOf(newContainer) }),
   };

@@ -13,7 +13,7 @@ import { empty, type Exchange, json, listOf, type Reply } from "../../http/excha
 import { booleanParameter } from "../../http/query.ts";
 import { spelledAs } from "../../json/codec.ts";
 import { readWithWarnings } from "../../json/ignored-fields.ts";
-import { asEngineNetwork, lookUpNetwork, networksCalled } from "../../lookups/networks.ts";
+import { asEngineNetwork, lookUpNetwork, listNetworkCandidates } from "../../lookups/networks.ts";
 import { writeNetworkMembers, writeNetworkServices } from "../../objects/network-members.ts";
 import { networkSpec } from "../../objects/network-spec.ts";
 import { writeEngineNetwork, writeNetwork } from "../../objects/network.ts";
@@ -58,7 +58,9 @@ async function findInSwarm({ ports, params, query }: Exchange): Promise<Network 
   const wanted = params["*"] ?? "";
   const scope = query.get("scope") ?? "";
   const control = controlOf(ports);
-  const networks = control ? await networksCalled(control, [wanted]) : networksOfWorker(ports);
+  const networks = control
+    ? await listNetworkCandidates(control, [wanted])
+    : networksOfWorker(ports);
   const named = networks.find(({ id, spec }) => id === wanted || spec.name === wanted);
   if (named !== undefined && scope !== "local") return named;
   if (scope !== "swarm" && (await findNodeNetwork(ports, wanted)) !== undefined) return undefined;

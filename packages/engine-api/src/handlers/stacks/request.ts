@@ -9,7 +9,7 @@ import { toStackService } from "@waggle/swarm-state/internal";
 import { EngineApiError, withContext } from "../../errors.ts";
 import { readJson } from "../../http/body.ts";
 import type { Exchange } from "../../http/exchange.ts";
-import { createTurns } from "../../http/turns.ts";
+import { createTimeSlicer } from "../../http/time-slicer.ts";
 import type { Codec } from "../../json/codec.ts";
 import { field, record } from "../../json/record.ts";
 import {
@@ -19,10 +19,10 @@ import {
   invalid,
   list,
   nullable,
-  optional,
-  orElse,
+  zeroAsAbsent,
+  withDefault,
   text,
-  word,
+  enumeration,
 } from "../../json/values.ts";
 import { LIST_TURN_MS, STACK_BODY_BYTES_MAX, STACK_JSON_VALUES_MAX } from "../../limits.ts";
 import { withTargets } from "../../lookups/networks.ts";
@@ -39,8 +39,11 @@ const unread: Codec<unknown> = { read: (json) => json, write: (value) => value }
 const dependency = record<StackDependency>("StackDependency", {
   fields: {
     service: field("Service", text),
-    condition: field("Condition", word(invalid("Condition"), ["started", "healthy", "completed"])),
-    isRequired: field("Required", orElse(flag, true)),
+    condition: field(
+      "Condition",
+      enumeration(invalid("Condition"), ["started", "healthy", "completed"]),
+    ),
+    isRequired: field("Required", withDefault(flag, true)),
     restarts: field("Restart", flag),
   },
   isStrict: true,
@@ -51,19 +54,19 @@ const stackService = record("StackService", {
     spec: field("Spec", serviceSpec),
     dependsOn: field("DependsOn", list(dependency)),
     preStart: field("PreStart", list(taskSpec)),
-    registryAuth: field("RegistryAuth", optional(text)),
+    registryAuth: field("RegistryAuth", zeroAsAbsent(text)),
   },
   isStrict: true,
 });
 
 /** The spec of a stack, before {@link readStackSpec} has read its services and networks. */
-export interface UnreadStackSpec extends Pick<StackSpec, "secrets" | "configs"> {
+export interface UnparsedStackSpec extends Pick<StackSpec, "secrets" | "configs"> {
   readonly name: string;
   readonly services: readonly unknown[];
   readonly networks: readonly unknown[];
 }
 
-export const stackSpec: Codec<UnreadStackSpec> = record<UnreadStackSpec>("StackSpec", {
+export const stackSpec: Codec<UnparsedStackSpec> = record<UnparsedStackSpec>("StackSpec", {
   fields: {
     name: field("Name", text),
     services: field("Services", list(unread)),
@@ -76,9 +79,9 @@ export const stackSpec: Codec<UnreadStackSpec> = record<UnreadStackSpec>("StackS
 
 const revisionSource = record<DeploymentSource>("DeploySource", {
   fields: {
-    commit: field("Commit", optional(text)),
+    commit: field("Commit", zeroAsAbsent(text)),
     isClean: field("Clean", nullable(flag)),
-    message: field("Message", optional(text)),
+    message: field("Message", zeroAsAbsent(text)),
   },
   isStrict: true,
 });
@@ -88,14 +91,17 @@ const deployRequest = record("DeployRequest", {
     spec: field("Spec", nullable(stackSpec)),
     rollbackTo: field("Revision", nullable(count)),
     version: field("Version", nullable(count)),
-    author: field("Author", optional(text)),
-    source: field("Source", optional(revisionSource)),
-    onFailure: field("OnFailure", optional(word(invalid("OnFailure"), ["rollback", "stop"]))),
-    timeoutMs: field("Timeout", optional(duration)),
-    force: field("Force", optional(flag)),
+    author: field("Author", zeroAsAbsent(text)),
+    source: field("Source", zeroAsAbsent(revisionSource)),
+    onFailure: field(
+      "OnFailure",
+      zeroAsAbsent(enumeration(invalid("OnFailure"), ["rollback", "stop"])),
+    ),
+    timeoutMs: field("Timeout", zeroAsAbsent(duration)),
+    force: field("Force", zeroAsAbsent(flag)),
     newPaths: field("NewPaths", nullable(list(text))),
-    withoutPoint: field("WithoutPoint", optional(flag)),
-    withData: field("WithData", optional(flag)),
+    withoutPoint: field("WithoutPoint", zeroAsAbsent(flag)),
+    withData: field("WithData", zeroAsAbsent(flag)),
     points: field("Points", nullable(list(text))),
   },
   // A request whose spec is misspelt would be a rollback.
@@ -114,8 +120,8 @@ export async function readDeployRequest({ request, params }: Exchange): Promise<
 }
 
 /** @throws EngineApiError 400, 501 */
-export async function readStackSpec(spec: UnreadStackSpec): Promise<StackSpec> {
-  const turns = createTurns(LIST_TURN_MS);
+export async function readStackSpec(spec: UnparsedStackSpec): Promise<StackSpec> {
+  const turns = createTimeSlicer(LIST_TURN_MS);
   const services: StackSpec["services"][number][] = [];
   for (const [at, json] of spec.services.entries()) {
     await turns.pause();

@@ -2,7 +2,7 @@ import type { RevisionJson, StackJson, StackPlanJson } from "@waggle/client";
 import type { StackPlan, StackView } from "@waggle/swarm-manager";
 import type { Deployment } from "@waggle/swarm-state";
 import { toTime } from "../../json/times.ts";
-import { visibleText } from "../../json/visible-text.ts";
+import { escapeControls } from "../../json/escape-controls.ts";
 
 export function writeStack(stack: StackView): StackJson {
   return {
@@ -16,12 +16,12 @@ export function writeStack(stack: StackView): StackJson {
       Name: name,
       ID: serviceId,
       State: state,
-      Message: visibleText(message),
+      Message: escapeControls(message),
       Reason: reason,
       FailedRun: failed.failedRun,
       FailedTask: failed.failedTask && {
         ID: failed.failedTask.id,
-        Error: visibleText(failed.failedTask.error),
+        Error: escapeControls(failed.failedTask.error),
       },
     })),
     Removing: stack.isRemoving,
@@ -32,11 +32,11 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
   return {
     Number: deployment.number,
     CreatedAt: toTime(deployment.createdAtMs),
-    Author: visibleText(deployment.author),
+    Author: escapeControls(deployment.author),
     Source: source && {
       Commit: source.commit,
       Clean: source.isClean,
-      Message: source.message && visibleText(source.message),
+      Message: source.message && escapeControls(source.message),
     },
     State: deployment.state,
     RollbackTo: deployment.rollbackTo,
@@ -54,11 +54,11 @@ export function writeRevision({ failure, source, ...deployment }: Deployment): R
       Service: service,
       Revision: revision,
       Reason: reason,
-      Message: visibleText(message),
+      Message: escapeControls(message),
     })),
     Failure: failure && {
       Service: failure.service,
-      Message: visibleText(failure.message),
+      Message: escapeControls(failure.message),
       TaskID: failure.taskId,
     },
   };
@@ -85,25 +85,25 @@ export function writeStackPlan({
       Kind: kind,
       Name: name,
       Action: action,
-      Details: details.map(visibleText),
+      Details: details.map(escapeControls),
       Restarts: restarts,
       Outage: outage && {
         Cause: outage.cause,
-        Subject: outage.subject && visibleText(outage.subject),
+        Subject: outage.subject && escapeControls(outage.subject),
         HoldMs: outage.holdMs,
         NeedsHost: outage.needsHost,
       },
     })),
-    Warnings: warnings.map(visibleText),
+    Warnings: warnings.map(escapeControls),
     Data: data?.map((place) => ({
       Kind: place.kind,
-      Name: visibleText(place.name),
-      Target: place.target && visibleText(place.target),
+      Name: escapeControls(place.name),
+      Target: place.target && escapeControls(place.target),
       Services: place.services,
       Pinned: place.isPinned,
-      Node: place.node && { ID: place.node.id, Hostname: visibleText(place.node.name) },
+      Node: place.node && { ID: place.node.id, Hostname: escapeControls(place.node.name) },
       Forecast: place.isForecast,
-      OtherNodes: place.otherNodes.map(({ name }) => visibleText(name)),
+      OtherNodes: place.otherNodes.map(({ name }) => escapeControls(name)),
       StartsEmpty: place.startsEmpty,
       Bytes: place.bytes,
       StandbyEveryMs: place.standbyEveryMs,

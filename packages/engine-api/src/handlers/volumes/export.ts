@@ -9,7 +9,7 @@ import type { Exchange, HandledReply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
 import { createStreamWriter } from "../../http/stream-writer.ts";
 import { toTime } from "../../json/times.ts";
-import { visibleText } from "../../json/visible-text.ts";
+import { escapeControls } from "../../json/escape-controls.ts";
 import {
   EXPORT_CLEANUP_MS_MAX,
   EXPORT_CLEANUP_WAIT_MS,
@@ -18,14 +18,14 @@ import {
 } from "../../limits.ts";
 import { encodeFrame } from "../../logs/encode-lines.ts";
 import { findId } from "../../lookups/objects.ts";
-import { connect, copyable, newId, open } from "./nodes.ts";
-import { engineWarning, importable } from "./through-engine.ts";
+import { connectNodeVolumes, requireNamedVolume, newId, openNodeVolumes } from "./nodes.ts";
+import { engineWarning, checkImportable } from "./through-engine.ts";
 
 /** Streams a volume's live files as a tar archive. */
 export async function exportVolume(exchange: Exchange, name: string): Promise<HandledReply> {
   const { response } = exchange;
   const volumeExport = await beginExport(exchange, () => undefined);
-  const volume = await volumeExport.readAsIs(copyable(name)).catch((error: unknown) => {
+  const volume = await volumeExport.readAsIs(requireNamedVolume(name)).catch((error: unknown) => {
     throw withStatus(error);
   });
   const warning = warningOf(volume);
@@ -51,7 +51,7 @@ export async function exportTogether(
   const volumes = volumeExport.readTogether({
     point: query.get("point") ?? undefined,
     nodeId: node === null ? undefined : await findId(requireControl(exchange.ports), "node", node),
-    names: [...new Set((query.get("names") ?? "").split(","))].map(copyable),
+    names: [...new Set((query.get("names") ?? "").split(","))].map(requireNamedVolume),
     maxPauseMs: maxPauseOf(query),
     asIs: strictBooleanParameter(query, "asIs"),
     orStandby: strictBooleanParameter(query, "orStandby"),
@@ -65,7 +65,7 @@ export async function exportTogether(
     }
   } catch (error) {
     if (!response.headersSent) throw withStatus(error);
-    await writer.write(encodeFrame("systemError", Buffer.from(visibleText(messageOf(error)))));
+    await writer.write(encodeFrame("systemError", Buffer.from(escapeControls(messageOf(error)))));
   } finally {
     // The next export may need the disk space, but the client must not run into its deadline.
     await Promise.race([volumeExport.cleanUp(), delay(EXPORT_CLEANUP_WAIT_MS, 0, { ref: false })]);
@@ -85,8 +85,9 @@ async function beginExport(
   const manager = await import("@waggle/swarm-manager/internal");
   return new manager.VolumeExport({
     control,
-    open: (nodeId) => open(exchange, nodeId),
-    openForCleanup: (node) => connect(ports, node, AbortSignal.timeout(EXPORT_CLEANUP_MS_MAX)),
+    open: (nodeId) => openNodeVolumes(exchange, nodeId),
+    openForCleanup: (node) =>
+      connectNodeVolumes(ports, node, AbortSignal.timeout(EXPORT_CLEANUP_MS_MAX)),
     newId,
     progress,
   });
@@ -113,12 +114,12 @@ function progressWriter({ ports, response }: Exchange): (text: string) => void {
     const isTooSoon = Math.abs(nowMs - writtenAtMs) < EXPORT_PROGRESS_MS;
     if (isTooSoon || response.writableEnded) return;
     writtenAtMs = nowMs;
-    response.write(noteFrame({ Progress: visibleText(text) }));
+    response.write(noteFrame({ Progress: escapeControls(text) }));
   };
 }
 
 function archiveOf({ archive, engineReason }: ExportedVolume): AsyncIterable<Uint8Array> {
-  return engineReason === undefined ? archive : importable(archive);
+  return engineReason === undefined ? archive : checkImportable(archive);
 }
 
 function warningOf(volume: ExportedVolume): string | undefined {

@@ -4,12 +4,12 @@ import { endpoints } from "@waggle/client/internal/endpoints";
 import type { FullControlApi } from "@waggle/swarm-manager";
 import { hostnameOf, type Labels } from "@waggle/swarm-state";
 import {
-  chooseCopyWay,
+  chooseCopyMethod,
   isVolumeName,
   pathOfPin,
-  stageName,
+  stagingVolumeName,
   storeIdOf,
-  wholeArchive,
+  validateArchiveStream,
 } from "@waggle/swarm-state/internal";
 import { requireAccess, requireOwnVolume } from "../../access/access.ts";
 import { requireControl } from "../../control/control.ts";
@@ -18,12 +18,12 @@ import { limitIdleUpload, streamBody } from "../../http/body.ts";
 import { empty, type Exchange, json, type JsonReply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
 import { signalOf } from "../../http/stream-writer.ts";
-import { visibleText } from "../../json/visible-text.ts";
-import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_WAY_WAIT_MS } from "../../limits.ts";
+import { escapeControls } from "../../json/escape-controls.ts";
+import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_COPY_METHOD_WAIT_MS } from "../../limits.ts";
 import { findId } from "../../lookups/objects.ts";
 import type { Router } from "../../server/router.ts";
 import { exportTogether, exportVolume } from "./export.ts";
-import { copyable, newId, open } from "./nodes.ts";
+import { requireNamedVolume, newId, openNodeVolumes } from "./nodes.ts";
 import { writeHistory, writeVolumes } from "./responses.ts";
 import { engineWarning } from "./through-engine.ts";
 
@@ -45,7 +45,9 @@ export function addVolumeHandlers(router: Router): void {
     await control.removeVolume({ name: nameOf(exchange), nodeId });
     return empty();
   });
-  router.serve(endpoints.inspectVolume, "read", async (exchange) => json(await jsonOf(exchange)));
+  router.serve(endpoints.inspectVolume, "read", async (exchange) =>
+    json(await readVolumeJson(exchange)),
+  );
   router.serve(endpoints.exportVolume, "admin", (exchange) =>
     exportVolume(exchange, nameOf(exchange)),
   );
@@ -63,9 +65,9 @@ export function addVolumeHandlers(router: Router): void {
       withoutCopy: strictBooleanParameter(query, "noCopy"),
       alone: strictBooleanParameter(query, "alone") || undefined,
     });
-    const volume = await jsonOf(exchange);
+    const volume = await readVolumeJson(exchange);
     const nodeIds = move?.source === undefined ? [] : [move.source.nodeId, move.toNodeId];
-    const warnings = await Promise.all(nodeIds.map((id) => warningsOf(exchange, id)));
+    const warnings = await Promise.all(nodeIds.map((id) => fetchCopyWarnings(exchange, id)));
     return json({ ...volume, Warnings: warnings.flat() });
   });
   addRecoveryHandlers(router);
@@ -81,16 +83,16 @@ function addRecoveryHandlers(router: Router): void {
     const { ports, query } = exchange;
     const store = query.get("store");
     await requireControl(ports).failoverVolume({
-      name: copyable(nameOf(exchange)),
+      name: requireNamedVolume(nameOf(exchange)),
       storeId: store === null ? undefined : (storeIdOf(store) ?? store),
       allowDamage: strictBooleanParameter(query, "allowDamage") || undefined,
       alone: strictBooleanParameter(query, "alone") || undefined,
     });
-    return json(await jsonOf(exchange));
+    return json(await readVolumeJson(exchange));
   });
   router.serve(endpoints.getVolumeHistory, "read", async (exchange) => {
     const control = requireControl(exchange.ports);
-    const history = await control.getVolumeHistory(copyable(nameOf(exchange)));
+    const history = await control.getVolumeHistory(requireNamedVolume(nameOf(exchange)));
     return json(await writeHistory(control, history, exchange.ports.now()));
   });
   router.serve(endpoints.restoreVolume, "deploy", async (exchange) => {
@@ -106,7 +108,7 @@ function addRecoveryHandlers(router: Router): void {
       alone: strictBooleanParameter(query, "alone") || undefined,
       members: query.get("members")?.split(",").filter(Boolean).map(toMemberPoint),
     });
-    return json(await jsonOf(exchange, name));
+    return json(await readVolumeJson(exchange, name));
   });
   router.serve(endpoints.restoreVolumeArchive, "admin", (exchange) =>
     importVolume(exchange, { isRestore: true }),
@@ -125,7 +127,10 @@ function nameOf({ params }: Exchange): string {
   throw new EngineApiError(400, "a volume's name has 2 to 255 letters, digits and signs _.-");
 }
 
-async function jsonOf(exchange: Exchange, name = nameOf(exchange)): Promise<PinnedVolumeJson> {
+async function readVolumeJson(
+  exchange: Exchange,
+  name = nameOf(exchange),
+): Promise<PinnedVolumeJson> {
   const control = requireControl(exchange.ports);
   const [volume] = await writeVolumes(control, [await control.getVolume(name)]);
   if (volume === undefined) throw new EngineApiError(404, `volume ${name} not found`);
@@ -133,14 +138,14 @@ async function jsonOf(exchange: Exchange, name = nameOf(exchange)): Promise<Pinn
 }
 
 /** Returns warnings about a node's copy method. Never rejects: the move has started, and reports its own errors. */
-async function warningsOf(exchange: Exchange, nodeId: string): Promise<string[]> {
+async function fetchCopyWarnings(exchange: Exchange, nodeId: string): Promise<string[]> {
   const ask = async (): Promise<string[]> => {
-    const { node, access } = await open(exchange, nodeId);
-    const way = await chooseCopyWay(access);
+    const { node, access } = await openNodeVolumes(exchange, nodeId);
+    const way = await chooseCopyMethod(access);
     return way.name === "engine" ? [engineWarning(node, way.reason)] : [];
   };
   const unknown = [`Node ${nodeId} has not said whether it keeps extended attributes and ACLs.`];
-  const late = delay(VOLUME_WAY_WAIT_MS, unknown, { signal: signalOf(exchange.response) });
+  const late = delay(VOLUME_COPY_METHOD_WAIT_MS, unknown, { signal: signalOf(exchange.response) });
   return Promise.race([ask(), late]).catch(() => unknown);
 }
 
@@ -151,13 +156,13 @@ async function importVolume(
 ): Promise<JsonReply<PinnedVolumeJson>> {
   const { ports, request, query, caller } = exchange;
   const control = requireControl(ports);
-  const name = copyable(nameOf(exchange));
+  const name = requireNamedVolume(nameOf(exchange));
   const replace = strictBooleanParameter(query, "replace");
   const alone = strictBooleanParameter(query, "alone") || undefined;
   if (replace) requireAccess(caller, "admin", "replace a volume");
   requireOwnVolume(caller, name);
-  const nodeId = await targetOf(control, name, query.get("node") ?? "");
-  const { node, access } = await open(exchange, nodeId);
+  const nodeId = await resolveTargetNode(control, name, query.get("node") ?? "");
+  const { node, access } = await openNodeVolumes(exchange, nodeId);
   const existing = await access.inspect(name);
   if (existing !== undefined && !replace && !isRestore)
     throw new EngineApiError(
@@ -165,9 +170,9 @@ async function importVolume(
       `the node has a volume ${name} already. Nothing changed. Add --replace to delete its data.`,
     );
   const uploadId = newId();
-  const labels = (await labelsOf(exchange, name)) ?? existing?.labels ?? {};
+  const labels = (await readVolumeLabels(exchange, name)) ?? existing?.labels ?? {};
   const options = { moveId: uploadId, attempt: 0, labels };
-  const way = await chooseCopyWay(access);
+  const way = await chooseCopyMethod(access);
   if (isRestore && way.name !== "changes")
     throw new EngineApiError(
       409,
@@ -178,7 +183,7 @@ async function importVolume(
   await streamBody(request, async (archive) => {
     if (way.name !== "engine") warnings.push(...(await way.files.stage(name, archive, options)));
     else
-      await access.write(stageName(uploadId), wholeArchive(archive), {
+      await access.write(stagingVolumeName(uploadId), validateArchiveStream(archive), {
         ...options,
         replaces: false,
       });
@@ -191,24 +196,31 @@ async function importVolume(
   } catch (error) {
     // After 500, the move may have begun.
     if (toApiError(error).status !== 500)
-      await access.discard(stageName(uploadId), uploadId).catch(() => undefined);
+      await access.discard(stagingVolumeName(uploadId), uploadId).catch(() => undefined);
     throw error;
   }
-  return json({ ...(await jsonOf(exchange)), Warnings: warnings.map((text) => visibleText(text)) });
+  return json({
+    ...(await readVolumeJson(exchange)),
+    Warnings: warnings.map((text) => escapeControls(text)),
+  });
 }
 
 /** The labels that the volume has on its node, or else those that its services give it. `undefined` if neither is known. */
-async function labelsOf(exchange: Exchange, name: string): Promise<Labels | undefined> {
+async function readVolumeLabels(exchange: Exchange, name: string): Promise<Labels | undefined> {
   const views = await requireControl(exchange.ports).listVolumes();
   const found = views.find(({ volume }) => volume.name === name);
   if (found === undefined) return undefined;
-  const facts = await open(exchange, found.volume.nodeId)
+  const facts = await openNodeVolumes(exchange, found.volume.nodeId)
     .then(({ access }) => access.inspect(name))
     .catch(() => undefined);
   return facts?.labels ?? found.labels;
 }
 
-async function targetOf(control: FullControlApi, name: string, node: string): Promise<string> {
+async function resolveTargetNode(
+  control: FullControlApi,
+  name: string,
+  node: string,
+): Promise<string> {
   if (node !== "") return findId(control, "node", node);
   const found = (await control.listVolumes()).find(({ volume }) => volume.name === name);
   if (found !== undefined && found.volume.nodeId !== "") return found.volume.nodeId;

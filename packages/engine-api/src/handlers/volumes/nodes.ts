@@ -9,13 +9,13 @@ import { findById } from "../../lookups/objects.ts";
 import type { EnginePorts } from "../../ports.ts";
 
 /** Connects to the volumes of a node, until the client disconnects. @throws EngineApiError 409 if the node is down or removed. */
-export async function open(
+export async function openNodeVolumes(
   { ports, response }: Exchange,
   nodeId: string,
 ): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
   const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
   if (node !== undefined && node.status.state !== "down")
-    return { node, access: await connect(ports, node, signalOf(response)) };
+    return { node, access: await connectNodeVolumes(ports, node, signalOf(response)) };
   const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
   throw new EngineApiError(
     409,
@@ -24,7 +24,7 @@ export async function open(
 }
 
 /** Connects to the volumes of a node, until `signal` is aborted. */
-export async function connect(
+export async function connectNodeVolumes(
   ports: EnginePorts,
   node: Node,
   signal: AbortSignal,
@@ -35,7 +35,7 @@ export async function connect(
 }
 
 /** Returns the name if it is a named volume. @throws EngineApiError 400 for a host path. */
-export function copyable(name: string): string {
+export function requireNamedVolume(name: string): string {
   const path = pathOfPin(name);
   if (path === undefined) return name;
   throw new EngineApiError(

@@ -16,7 +16,7 @@ import type {
 import { hostnameOf, type VolumeMove } from "@waggle/swarm-state";
 import { awaitedBackupOf, storeVolumeName } from "@waggle/swarm-state/internal";
 import { toOptionalTime, toTime } from "../../json/times.ts";
-import { visibleText } from "../../json/visible-text.ts";
+import { escapeControls } from "../../json/escape-controls.ts";
 
 /** Converts volumes, with the names and states of their nodes. */
 export async function writeVolumes(
@@ -59,7 +59,7 @@ export async function writeVolumes(
       SilentNodes: silentNodeIds?.map(nodeOf),
       New: (nodeId !== "" && !isCreated) || undefined,
       Stack: owner === "" ? undefined : owner,
-      Target: replica && visibleText(replica.target),
+      Target: replica && escapeControls(replica.target),
       Unpinned: isUnpinned,
       Standby: standby && writeStandby(standby, nodeOf),
       OtherStores: otherStores?.map((store) => ({
@@ -68,13 +68,13 @@ export async function writeVolumes(
         Until: toOptionalTime(store.untilMs),
       })),
       Move: move && writeMove(move, nodeOf),
-      Failure: failure && visibleText(failure),
+      Failure: failure && escapeControls(failure),
       Blocked: (move === undefined && partialImportId !== undefined) || undefined,
       AwaitsBackup: toOptionalTime(awaitedBackupOf({ partialImportId })),
       Waiting: waiting.map(({ service, state, problem }) => ({
         Service: service,
         State: state,
-        Problem: problem && visibleText(problem),
+        Problem: problem && escapeControls(problem),
       })),
     }),
   );
@@ -104,7 +104,7 @@ function writeMove(move: VolumeMove, nodeOf: (id: string) => VolumeNodeJson): Vo
     Failover: move.failover && true,
     CopyTime: toOptionalTime(move.failover?.atMs),
     Restore: move.restore && true,
-    Problem: move.problem && visibleText(move.problem.message),
+    Problem: move.problem && escapeControls(move.problem.message),
   };
 }
 
@@ -142,7 +142,7 @@ function writeStandby(
       Oldest: toTime(points.oldestAtMs),
       Bytes: points.bytes,
     },
-    Problem: problem && visibleText(problem),
+    Problem: problem && escapeControls(problem),
   };
 }
 
@@ -154,8 +154,8 @@ export async function writeHistory(
   const nodeOf = await createNodeWriter(control, new Set(entries.map(({ nodeId }) => nodeId)));
   return {
     Entries: entries.map((entry) => ({
-      ID: visibleText(entry.id),
-      Name: entry.name && visibleText(entry.name),
+      ID: escapeControls(entry.id),
+      Name: entry.name && escapeControls(entry.name),
       Moment: entry.moment,
       Revision: entry.origin?.revision,
       Time: toOptionalTime(entry.atMs),
@@ -170,7 +170,7 @@ export async function writeHistory(
       // The original message names a file, which not every reader may see.
       Damage: entry.damage && "a check has found changed blocks",
     })),
-    Warnings: warnings.map((text) => visibleText(text)),
+    Warnings: warnings.map((text) => escapeControls(text)),
     Incomplete: isIncomplete,
     CompleteAfter: toOptionalTime(completeAfterMs),
   };
@@ -187,6 +187,6 @@ async function createNodeWriter(
     const node = nodes.get(ID);
     if (node === undefined) return { ID, Hostname: "", State: "removed" };
     const State = node.status.state === "ready" ? node.spec.availability : node.status.state;
-    return { ID, Hostname: visibleText(hostnameOf(node)), State };
+    return { ID, Hostname: escapeControls(hostnameOf(node)), State };
   };
 }

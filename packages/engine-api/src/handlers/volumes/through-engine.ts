@@ -1,12 +1,12 @@
 import { posix } from "node:path";
 import { hostnameOf, type Node, type TarEntry, TaskAccessError } from "@waggle/swarm-state";
-import { wholeArchive } from "@waggle/swarm-state/internal";
-import { visibleText } from "../../json/visible-text.ts";
+import { validateArchiveStream } from "@waggle/swarm-state/internal";
+import { escapeControls } from "../../json/escape-controls.ts";
 import { VOLUME_EXPORT_HELD_BYTES } from "../../limits.ts";
 
 /** Tells users what they lose because a node copies through its Docker Engine. */
 export function engineWarning(node: Node, reason: string): string {
-  return visibleText(
+  return escapeControls(
     `Node ${hostnameOf(node)} copies through its Docker Engine, because ${reason}. Extended attributes, ACLs and the` +
       " holes of sparse files are not kept. A relative link that leads out of the volume can make the copy fail. With" +
       " --replace, that node deletes its old data before the new are complete.",
@@ -14,10 +14,12 @@ export function engineWarning(node: Node, reason: string): string {
 }
 
 /** Passes an Engine archive through, and fails if the Engine would refuse to unpack it. The beginning is buffered, because an error after the first write can only close the connection. */
-export async function* importable(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+export async function* checkImportable(
+  archive: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   const held: Uint8Array[] = [];
   let bytes = 0;
-  for await (const data of wholeArchive(archive, { entry: refuseOuterLink })) {
+  for await (const data of validateArchiveStream(archive, { entry: refuseOuterLink })) {
     held.push(data);
     bytes += data.length;
     if (bytes > VOLUME_EXPORT_HELD_BYTES) yield* held.splice(0);

@@ -5,14 +5,14 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { importable } from "../../../src/handlers/volumes/through-engine.ts";
+import { checkImportable } from "../../../src/handlers/volumes/through-engine.ts";
 
 async function exportWithLink(target: string): Promise<Buffer> {
   const folder = await mkdtemp(join(tmpdir(), "waggle-export-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await mkdir(join(folder, "public"));
   await symlink(target, join(folder, "public/storage"));
-  return buffer(importable(Readable.from([execFileSync("tar", ["-cf-", "-C", folder, "."])])));
+  return buffer(checkImportable(Readable.from([execFileSync("tar", ["-cf-", "-C", folder, "."])])));
 }
 
 test("an export through the Engine fails at a link that the Engine would not import", async () => {

@@ -12,6 +12,6 @@ export function readVersions(reader: StructReader<string>): Uint8Array {
   const all = reader.sharedBytes(0xff);
   const versions = all.length > versionsBytes ? all.slice(0, versionsBytes) : all;
   // The first byte usually decides, and is faster to check than a call of `some`.
-  const isTold = (versions[0] ?? 0) > 0 || versions.some((version) => version > 0);
-  return isTold && versions.length === versionsBytes ? versions : defaultVersions;
+  const hasVersions = (versions[0] ?? 0) > 0 || versions.some((version) => version > 0);
+  return hasVersions && versions.length === versionsBytes ? versions : defaultVersions;
 }

@@ -22,12 +22,13 @@ export class ByteQueue {
 
   /** Copies the chunk. Each byte is copied only a few times in total, even with tiny chunks. */
   append(chunk: Uint8Array): void {
-    if (chunk.length > this.bytes.length - this.end) this.#makeRoom(this.length + chunk.length);
+    if (chunk.length > this.bytes.length - this.end)
+      this.#ensureCapacity(this.length + chunk.length);
     this.bytes.set(chunk, this.end);
     this.end += chunk.length;
   }
 
-  #makeRoom(needed: number): void {
+  #ensureCapacity(needed: number): void {
     const waiting = this.bytes.subarray(this.start, this.end);
     // Moves at most as many bytes as were read since the last move, so the total work stays linear.
     const isMoved = needed <= this.bytes.length && waiting.length <= this.start;

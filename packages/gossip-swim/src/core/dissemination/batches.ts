@@ -11,19 +11,19 @@ const WAIT_ROUNDS = 2;
 const REPEATS = 3;
 
 /** Sends the queued update about a member to the distributor instead of gossiping it. Used for updates that originate on this node. */
-export function handOver(ctx: Context, name: string): void {
+export function sendToDistributor(ctx: Context, name: string): void {
   const { batched, distributor, rumours, roster, config, nowMs } = ctx;
   if (distributor === undefined || distributor === roster.self) return;
   const part = rumours.remove(name);
   if (part === undefined) return;
-  const waitMs = WAIT_ROUNDS * config.probeIntervalMs * Math.max(ctx.slowdown, ctx.stretch);
+  const waitMs = WAIT_ROUNDS * config.probeIntervalMs * Math.max(ctx.slowdown, ctx.intervalScale);
   batched.handedOver.set(name, { part, untilMs: nowMs + waitMs });
   ctx.schedule({ kind: "batch-missing" }, waitMs);
   sendParts(ctx, roster.addressOf(distributor), [part]);
 }
 
 /** Gossips the updates that the distributor has not delivered in time. */
-export function takeBack({ batched, rumours }: Context, dueMs: number): void {
+export function gossipOverdueUpdates({ batched, rumours }: Context, dueMs: number): void {
   for (const [name, { part, untilMs }] of batched.handedOver) {
     if (untilMs > dueMs) continue;
     batched.handedOver.delete(name);
@@ -39,7 +39,7 @@ export function noteBatched(ctx: Context, message: AliveMessage | DeadMessage): 
   const slot = roster.find(name);
   if (hasLeft || slot === undefined || incarnation !== roster.incarnationOf(slot)) return;
   if (message.type === "alive" && !roster.isAlive(slot)) return;
-  const part = ctx.dropNews(name);
+  const part = ctx.cancelBroadcast(name);
   if (part !== undefined) batched.received.put(name, part);
 }
 

@@ -1,7 +1,7 @@
 import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
 import { batchPacketsMax, batchPacketsPerTurnMax } from "../../limits.ts";
-import { Round } from "../round.ts";
+import { RoundTimer } from "../round.ts";
 import { packBatch } from "./packets.ts";
 
 /** Time between two parts of a delivery, in which the distributor does other work. */
@@ -13,23 +13,23 @@ interface Delivery {
 }
 
 /** The distributor role: collects membership updates and sends them in batches, once to each member. */
-export class Distribution {
+export class BatchDistributor {
   readonly #ctx: Context;
-  readonly #round: Round;
+  readonly #round: RoundTimer;
   #delivery: Delivery | undefined;
   #deliveredMs = -Infinity;
   #dueMs = Infinity;
 
   constructor(ctx: Context) {
     this.#ctx = ctx;
-    this.#round = new Round(ctx, "batch");
+    this.#round = new RoundTimer(ctx, "batch");
   }
 
   /** Schedules the next batch; called after every input. After an idle period, the batch is sent immediately. */
   wake(): void {
-    const { size, patientSize } = this.#ctx.batched.collected;
+    const { size, lowPrioritySize: patientSize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;
-    const { config, nowMs, slowdown, stretch } = this.#ctx;
+    const { config, nowMs, slowdown, intervalScale: stretch } = this.#ctx;
     // Each batch costs a packet for each member, so joins wait for longer in a larger cluster.
     const forJoins = (config.joinGossipRounds ?? 1) * Math.max(1, stretch / 2);
     const intervals = size > patientSize ? 1 : forJoins;

@@ -1,6 +1,6 @@
 import type { Context } from "../context.ts";
 import type { Slot } from "../members/directory.ts";
-import { Round } from "../round.ts";
+import { RoundTimer } from "../round.ts";
 import { sendGossip } from "./packets.ts";
 
 /**
@@ -9,7 +9,7 @@ import { sendGossip } from "./packets.ts";
  */
 export class Gossip {
   readonly #ctx: Context;
-  readonly #round: Round;
+  readonly #round: RoundTimer;
   /** Rounds start at this offset in every interval, whichever event triggered them. */
   readonly #phaseMs: number;
   /** The intervals between rounds with which the next one was scheduled. */
@@ -17,7 +17,7 @@ export class Gossip {
 
   constructor(ctx: Context) {
     this.#ctx = ctx;
-    this.#round = new Round(ctx, "gossip");
+    this.#round = new RoundTimer(ctx, "gossip");
     this.#phaseMs = ctx.jitter(ctx.config.gossipIntervalMs);
   }
 
@@ -25,7 +25,7 @@ export class Gossip {
   wake(): void {
     const { config, rumours, userMessages, roster } = this.#ctx;
     const queued = rumours.size + userMessages.size;
-    const intervals = queued > rumours.patientSize ? 1 : (config.joinGossipRounds ?? 1);
+    const intervals = queued > rumours.lowPrioritySize ? 1 : (config.joinGossipRounds ?? 1);
     if (intervals >= this.#intervals || queued === 0 || roster.size === 1) return;
     this.#intervals = intervals;
     this.#schedule();
@@ -45,7 +45,7 @@ export class Gossip {
       (roster.isActive(slot) ||
         (roster.stateOf(slot) === "dead" &&
           nowMs - roster.changedMsOf(slot) <= config.gossipToTheDeadMs)) &&
-      this.#ctx.mayBother(slot);
+      this.#ctx.shouldContact(slot);
     const listeners = config.gossipInTurn
       ? order.take(config.gossipFanout, mayHear)
       : order.sample(config.gossipFanout, mayHear);

@@ -28,7 +28,7 @@ export function sendWithoutGossip(ctx: Context, to: Address, message: PacketMess
 /** Takes as many messages out of the queue as fit into one packet of a batch. */
 export function packBatch(ctx: Context, queue: BroadcastQueue): Uint8Array {
   const parts = [encodeMessage(NO_GOSSIP)];
-  queue.take(parts, roomBeside(ctx, parts), 1);
+  queue.take(parts, remainingPacketBytes(ctx, parts), 1);
   return pack(ctx, parts, ctx.config.crc);
 }
 
@@ -40,7 +40,7 @@ export function sendQueued(
   limit: number,
 ): number {
   const parts: Uint8Array[] = [];
-  queue.take(parts, roomBeside(ctx, parts), limit);
+  queue.take(parts, remainingPacketBytes(ctx, parts), limit);
   sendParts(ctx, to, parts);
   return parts.length;
 }
@@ -68,7 +68,7 @@ function pack(ctx: Context, parts: readonly Uint8Array[], crc: boolean): Uint8Ar
   return finishPacket(packed, { crc, compress: packed.length >= ctx.config.compressFromBytes });
 }
 
-function roomBeside({ config }: Context, parts: readonly Uint8Array[]): number {
+function remainingPacketBytes({ config }: Context, parts: readonly Uint8Array[]): number {
   let leftBytes = config.packetBytesMax - compoundOverheadBytes;
   for (const part of parts) leftBytes -= part.length + partOverheadBytes;
   return leftBytes;
@@ -83,7 +83,7 @@ function fill(
   const { config, roster, rumours, userMessages } = ctx;
   if (rumours.size + userMessages.size === 0) return;
   const limit = counts ? retransmitLimit(roster.size, config) : undefined;
-  let leftBytes = roomBeside(ctx, parts);
+  let leftBytes = remainingPacketBytes(ctx, parts);
   const queues = isUsersTurn ? [userMessages, rumours] : [rumours, userMessages];
   for (const queue of queues) leftBytes = queue.take(parts, leftBytes, limit);
 }

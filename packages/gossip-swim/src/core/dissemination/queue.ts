@@ -18,7 +18,7 @@ export function retransmitLimit(
 }
 
 /** Maximum number of messages to skip because they do not fit. Keeps filling a packet cheap. */
-const MISFITS_MAX = 16;
+const SKIPPED_MAX = 16;
 
 /** Minimum message size. Filling a packet stops when fewer bytes are free. */
 const PART_BYTES_MIN = 8;
@@ -52,7 +52,7 @@ export class BroadcastQueue {
   }
 
   /** Number of low-priority messages, which need not spread quickly. */
-  get patientSize(): number {
+  get lowPrioritySize(): number {
     return this.#patient.size;
   }
 
@@ -60,9 +60,9 @@ export class BroadcastQueue {
     return this.#byKey.has(key);
   }
 
-  put(key: string, part: Uint8Array, isPatient = false): void {
+  put(key: string, part: Uint8Array, isLowPriority = false): void {
     this.remove(key);
-    if (isPatient) this.#patient.add(key);
+    if (isLowPriority) this.#patient.add(key);
     const broadcast = { key, part, sent: 0 };
     this.#byKey.set(key, broadcast);
     this.#tierOf(broadcast).set(key, broadcast);
@@ -89,17 +89,17 @@ export class BroadcastQueue {
   }
 
   /**
-   * Adds messages to a packet with `roomBytes` free, and returns the remaining free bytes. Each counts as sent once; at
+   * Adds messages to a packet with `freeBytes` free, and returns the remaining free bytes. Each counts as sent once; at
    * `limit` it leaves the queue. Without a limit, nothing is counted.
    */
-  take(parts: Uint8Array[], roomBytes: number, limit: number | undefined): number {
-    let leftBytes = roomBytes;
+  take(parts: Uint8Array[], freeBytes: number, limit: number | undefined): number {
+    let leftBytes = freeBytes;
     let misfits = 0;
     const taken: Broadcast[] = [];
     for (const tier of this.#tiers) {
       if (tier.size === 0) continue;
       for (const broadcast of tier.values()) {
-        if (leftBytes < PART_BYTES_MIN || misfits > MISFITS_MAX || parts.length >= packetPartsMax)
+        if (leftBytes < PART_BYTES_MIN || misfits > SKIPPED_MAX || parts.length >= packetPartsMax)
           break;
         const bytes = broadcast.part.length + partOverheadBytes;
         if (bytes > leftBytes) {

@@ -37,7 +37,7 @@ export class UserMessages {
   }
 
   /** See {@link BroadcastQueue.take}. */
-  take(parts: Uint8Array[], roomBytes: number, limit: number | undefined): number {
-    return this.#passedOn.take(parts, this.#own.take(parts, roomBytes, limit), limit);
+  take(parts: Uint8Array[], freeBytes: number, limit: number | undefined): number {
+    return this.#passedOn.take(parts, this.#own.take(parts, freeBytes, limit), limit);
   }
 }

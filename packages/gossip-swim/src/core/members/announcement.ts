@@ -14,7 +14,7 @@ export function toAddress({ ip, port }: Pick<Announcement, "ip" | "port">): Addr
 /** Converts an announcement to a member. Meta is empty while it is still to be fetched. */
 export function toMember(announcement: Announcement, state: MemberState = "alive"): Member {
   const { name, incarnation, versions } = announcement;
-  const meta = isMarker(announcement.meta) ? noBytes : announcement.meta;
+  const meta = isMetaDigest(announcement.meta) ? noBytes : announcement.meta;
   return { name, address: toAddress(announcement), meta, incarnation, versions, state };
 }
 
@@ -35,7 +35,7 @@ export function isSameMeta(a: Announcement, b: Announcement): boolean {
  *
  * No msgpack value starts with c1, so other meta cannot look like this.
  */
-const MARKER_BYTES = 14;
+const META_DIGEST_BYTES = 14;
 
 /** Returns the meta for the announcement: its digest if the meta is too large. */
 export function announcedMeta(meta: Uint8Array): Uint8Array {
@@ -43,14 +43,14 @@ export function announcedMeta(meta: Uint8Array): Uint8Array {
 }
 
 /** Whether meta is the digest of larger meta that must be fetched. */
-export function isMarker(meta: Uint8Array): boolean {
-  if (meta.length !== MARKER_BYTES || meta[0] !== 0xc1 || meta[1] !== 0x57) return false;
-  const length = new DataView(meta.buffer, meta.byteOffset, MARKER_BYTES).getUint32(2);
+export function isMetaDigest(meta: Uint8Array): boolean {
+  if (meta.length !== META_DIGEST_BYTES || meta[0] !== 0xc1 || meta[1] !== 0x57) return false;
+  const length = new DataView(meta.buffer, meta.byteOffset, META_DIGEST_BYTES).getUint32(2);
   return length > metaAnnouncedBytesMax && length <= metaBytesMax;
 }
 
 export function markerOf(meta: Uint8Array): Uint8Array {
-  const marker = new Uint8Array(MARKER_BYTES);
+  const marker = new Uint8Array(META_DIGEST_BYTES);
   const view = new DataView(marker.buffer);
   let [first, second] = [0x811c9dc5, 0x9dc5811c];
   for (const byte of meta) {

@@ -1,5 +1,5 @@
 import type { Announcement } from "../../codec/wire-messages.ts";
-import { announcedMeta, isMarker, markerOf } from "./announcement.ts";
+import { announcedMeta, isMetaDigest, markerOf } from "./announcement.ts";
 import type { Slot } from "./directory.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
@@ -9,32 +9,33 @@ export class LargeMeta {
   readonly #bodies = new Map<Slot, { readonly marker: Uint8Array; readonly meta: Uint8Array }>();
 
   /** Stores this node's meta if it is too large for an announcement. Returns the meta to announce. */
-  keep(self: Slot, meta: Uint8Array): Uint8Array {
-    const marker = announcedMeta(meta);
-    if (marker === meta) this.#bodies.delete(self);
-    else this.#bodies.set(self, { marker, meta });
-    return marker;
+  storeLocal(self: Slot, meta: Uint8Array): Uint8Array {
+    const metaDigest = announcedMeta(meta);
+    if (metaDigest === meta) this.#bodies.delete(self);
+    else this.#bodies.set(self, { marker: metaDigest, meta });
+    return metaDigest;
   }
 
   /** Call it before a member's announcement is replaced. Its meta stays visible until large meta is fetched. */
   keepPrevious(slot: Slot, { meta }: Announcement, next: Announcement): void {
-    if (isMarker(next.meta) && !isMarker(meta)) this.#bodies.set(slot, { marker: noBytes, meta });
+    if (isMetaDigest(next.meta) && !isMetaDigest(meta))
+      this.#bodies.set(slot, { marker: noBytes, meta });
   }
 
   /** Returns a member's meta. While new large meta is being fetched: the previous one, or empty. */
   metaOf(slot: Slot, { meta }: Announcement): Uint8Array {
-    return isMarker(meta) ? (this.#bodies.get(slot)?.meta ?? noBytes) : meta;
+    return isMetaDigest(meta) ? (this.#bodies.get(slot)?.meta ?? noBytes) : meta;
   }
 
   /** Whether the announced meta must still be fetched. */
   isMissing(slot: Slot, { meta }: Announcement): boolean {
-    return isMarker(meta) && !isSameBytes(this.#bodies.get(slot)?.marker ?? noBytes, meta);
+    return isMetaDigest(meta) && !isSameBytes(this.#bodies.get(slot)?.marker ?? noBytes, meta);
   }
 
   /** Stores fetched meta. Returns false if it does not match the announcement. */
-  put(slot: Slot, { meta: marker }: Announcement, meta: Uint8Array): boolean {
-    if (!isMarker(marker) || !isSameBytes(markerOf(meta), marker)) return false;
-    this.#bodies.set(slot, { marker, meta });
+  put(slot: Slot, { meta: metaDigest }: Announcement, meta: Uint8Array): boolean {
+    if (!isMetaDigest(metaDigest) || !isSameBytes(markerOf(meta), metaDigest)) return false;
+    this.#bodies.set(slot, { marker: metaDigest, meta });
     return true;
   }
 

@@ -10,13 +10,13 @@ import type { Member } from "../../member.ts";
 import type { Context } from "../context.ts";
 import type { Suspicions } from "../suspicion/suspicions.ts";
 import type { Slot } from "./directory.ts";
-import type { Self } from "./self.ts";
-import { incarnationMax, storiesMax } from "../../limits.ts";
-import { handOver } from "../dissemination/batches.ts";
+import type { LocalMember } from "./local-member.ts";
+import { incarnationMax, suspicionHistoriesMax } from "../../limits.ts";
+import { sendToDistributor } from "../dissemination/batches.ts";
 import { sendPacket, sendWithoutGossip } from "../dissemination/packets.ts";
-import { isAtSameAddress, isMarker, isSameMeta, toAddress, toMember } from "./announcement.ts";
+import { isAtSameAddress, isMetaDigest, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
-import type { SuspicionStory } from "./stories.ts";
+import type { SuspicionStory } from "./suspicion-history.ts";
 
 /** Callbacks to other parts of the core. */
 export interface MembershipHooks {
@@ -29,13 +29,13 @@ export interface MembershipHooks {
 /** Applies messages about other members. Member state changes only here. */
 export class Membership {
   /** The history of each member's most recent suspicion, by name. */
-  readonly #stories = new BoundedMap<string, SuspicionStory>(storiesMax);
+  readonly #stories = new BoundedMap<string, SuspicionStory>(suspicionHistoriesMax);
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
-  readonly #self: Self;
+  readonly #self: LocalMember;
   readonly #hooks: MembershipHooks;
 
-  constructor(ctx: Context, suspicions: Suspicions, self: Self, hooks: MembershipHooks) {
+  constructor(ctx: Context, suspicions: Suspicions, self: LocalMember, hooks: MembershipHooks) {
     this.#ctx = ctx;
     this.#suspicions = suspicions;
     this.#self = self;
@@ -101,12 +101,12 @@ export class Membership {
   suspect(slot: Slot, incarnation: number, reason: SuspicionReason): void {
     const { roster, localName: from } = this.#ctx;
     const rumour = { type: "suspect", name: roster.nameOf(slot), incarnation, from } as const;
-    this.handleSuspect(rumour, reason, this.#ctx.keepsDoubtsLocal);
+    this.handleSuspect(rumour, reason, this.#ctx.keepsSuspicionsLocal);
   }
 
   /** Resends unconfirmed local suspicions to their suspects. They may have been lost, and gossip does not retransmit them. */
   remindSuspects(): void {
-    if (!this.#ctx.keepsDoubtsLocal || this.#suspicions.size === 0) return;
+    if (!this.#ctx.keepsSuspicionsLocal || this.#suspicions.size === 0) return;
     for (const slot of this.#suspicions.unconfirmed()) this.#requestRefutation(slot);
   }
 
@@ -143,7 +143,7 @@ export class Membership {
     if (state === "left") this.handleDead({ type: "dead", name, incarnation, from: name });
     else if (state !== "alive") {
       const from = this.#ctx.config.confirmBySync ? this.#ctx.localName : "";
-      const isLocal = state === "suspect" && this.#ctx.keepsDoubtsLocal;
+      const isLocal = state === "suspect" && this.#ctx.keepsSuspicionsLocal;
       this.handleSuspect({ type: "suspect", name, incarnation, from }, "exchanged", isLocal);
     }
   }
@@ -154,7 +154,7 @@ export class Membership {
     if (!roster.has(slot) || roster.stateOf(slot) !== "suspect") return;
     const about = { name: roster.nameOf(slot), incarnation: roster.incarnationOf(slot) };
     this.handleDead({ type: "dead", ...about, from });
-    handOver(this.#ctx, about.name);
+    sendToDistributor(this.#ctx, about.name);
   }
 
   /** Stores fetched large meta. Returns false if it does not match the member's announcement. */
@@ -272,7 +272,8 @@ export class Membership {
     const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
     const isOfPace = isSame && previous === "alive" && known.extensions !== received.extensions;
     this.#spreadAnnouncement(slot, isOfPace);
-    if (suspectedMs !== undefined && this.#ctx.keepsDoubtsLocal) handOver(this.#ctx, received.name);
+    if (suspectedMs !== undefined && this.#ctx.keepsSuspicionsLocal)
+      sendToDistributor(this.#ctx, received.name);
     const member = this.memberAt(slot);
     if (isBack) this.#ctx.notify({ type: "join", member, previous });
     if (suspectedMs !== undefined) this.#ctx.notify({ type: "refuted", member, suspectedMs });
@@ -283,9 +284,9 @@ export class Membership {
   #spreadAnnouncement(slot: Slot, mayWait = false): void {
     const { config, roster, isLarge } = this.#ctx;
     const announcement = roster.announcementOf(slot);
-    const isPatient = mayWait && isLarge && (config.joinGossipRounds ?? 1) > 1;
-    this.#ctx.broadcast(announcement.name, { type: "alive", announcement }, isPatient);
-    if (!isMarker(announcement.meta)) this.#ctx.largeMeta.forget(slot);
+    const isLowPriority = mayWait && isLarge && (config.joinGossipRounds ?? 1) > 1;
+    this.#ctx.broadcast(announcement.name, { type: "alive", announcement }, isLowPriority);
+    if (!isMetaDigest(announcement.meta)) this.#ctx.largeMeta.forget(slot);
     else if (this.isMetaMissing(slot)) this.#hooks.onMetaMissing(announcement.name);
   }
 

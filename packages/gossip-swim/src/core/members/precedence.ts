@@ -10,7 +10,7 @@ export interface KnownState {
  * Effect of an accusation. `suspect`: a suspicion starts, or restarts under a higher incarnation · `confirm`: one more
  * accuser · `bury`: the member becomes dead or left · `ignore`: outdated or already known.
  */
-export type Verdict = "suspect" | "confirm" | "bury" | "ignore";
+export type AccusationEffect = "suspect" | "confirm" | "bury" | "ignore";
 
 /**
  * SWIM's precedence rules: an accusation needs at least the known incarnation; a dead member returns only by an `alive`
@@ -19,7 +19,7 @@ export type Verdict = "suspect" | "confirm" | "bury" | "ignore";
 export function judgeAccusation(
   held: KnownState,
   accusation: { readonly type: "suspect" | "dead"; readonly incarnation: number },
-): Verdict {
+): AccusationEffect {
   const isOver = held.state === "dead" || held.state === "left";
   if (isOver || accusation.incarnation < held.incarnation) return "ignore";
   if (accusation.type === "dead") return "bury";

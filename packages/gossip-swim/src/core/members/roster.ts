@@ -4,8 +4,8 @@ import type { Member, MemberState } from "../../member.ts";
 import type { Directory, Slot } from "./directory.ts";
 import { assert } from "../../internal/assert.ts";
 import { mix32 } from "../../internal/hash.ts";
-import { PartsDigest } from "../../internal/parts-digest.ts";
-import { SLOW } from "../pace.ts";
+import { BucketDigest } from "../../internal/bucket-digest.ts";
+import { SLOW } from "../cpu-pressure.ts";
 import { toAddress } from "./announcement.ts";
 
 const STATES = ["none", "alive", "suspect", "dead", "left"] as const;
@@ -13,7 +13,7 @@ const NUMBERS = { alive: 1, suspect: 2, dead: 3, left: 4 } as const;
 const CAPACITY_MIN = 16;
 
 /** Number of digest buckets. Members are assigned to them by the hash of their name. */
-export const DIGEST_PARTS = 64;
+export const DIGEST_BUCKETS = 64;
 
 /** `added`: a new member · `forgotten`: removed from memory · `revived`: alive again. */
 export type RosterChange = "added" | "forgotten" | "revived";
@@ -26,7 +26,7 @@ export class Roster {
   readonly directory: Directory;
   readonly self: Slot;
   /** Digest of the alive members: equal on two nodes with equal views. */
-  readonly digest: PartsDigest = new PartsDigest(DIGEST_PARTS);
+  readonly digest: BucketDigest = new BucketDigest(DIGEST_BUCKETS);
   /** Called for each member that is added, forgotten or revived. */
   onChange: (slot: Slot, change: RosterChange) => void = () => undefined;
   #states = new Uint8Array(CAPACITY_MIN);

@@ -15,7 +15,7 @@ export function ackPayload(ctx: Context): Uint8Array {
     return noBytes;
   const { total } = roster.digest;
   const digest = Uint8Array.of(Extension.digest, total >>> 24, total >>> 16, total >>> 8, total);
-  return slowdown > 1 && ctx.keepsDoubtsLocal ? Uint8Array.of(...digest, slowdown) : digest;
+  return slowdown > 1 && ctx.keepsSuspicionsLocal ? Uint8Array.of(...digest, slowdown) : digest;
 }
 
 export function hasSameView(ctx: Context, payload: Uint8Array): boolean {

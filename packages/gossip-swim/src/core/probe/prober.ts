@@ -19,7 +19,7 @@ import { probesMax, relaysMax } from "../../limits.ts";
 import { repeatBatches } from "../dissemination/batches.ts";
 import { sendPacket } from "../dissemination/packets.ts";
 import { toAddress } from "../members/announcement.ts";
-import { Round } from "../round.ts";
+import { RoundTimer } from "../round.ts";
 import { ackPayload, hasSameView, slowdownIn } from "./ack-payload.ts";
 import { Neighbour } from "./neighbour.ts";
 
@@ -57,7 +57,7 @@ interface ProberParts {
 export class Prober {
   readonly #ctx: Context;
   readonly #parts: ProberParts;
-  readonly #round: Round;
+  readonly #round: RoundTimer;
   /** Relayed pings by this node's own sequence number. */
   readonly #relays = new BoundedMap<number, Relay>(relaysMax);
   readonly #probes = new Map<number, Probe>();
@@ -70,7 +70,7 @@ export class Prober {
   constructor(ctx: Context, parts: ProberParts) {
     this.#ctx = ctx;
     this.#parts = parts;
-    this.#round = new Round(ctx, "probe-round");
+    this.#round = new RoundTimer(ctx, "probe-round");
     this.neighbour = new Neighbour(ctx.roster);
     this.#sequence = Math.floor(ctx.random.next() * 2 ** 32);
   }
@@ -81,7 +81,7 @@ export class Prober {
   }
 
   #intervalMs(): number {
-    const { config, slowdown, stretch } = this.#ctx;
+    const { config, slowdown, intervalScale: stretch } = this.#ctx;
     return Math.max(slowdown, stretch) * config.probeIntervalMs;
   }
 
@@ -113,7 +113,7 @@ export class Prober {
 
   /** Probes the member that a suspect successor would normally monitor. This is needed because a local suspicion does not make other members probe more. */
   #probeBeyondSuspects(): void {
-    if (!this.#ctx.keepsDoubtsLocal || !this.#ctx.config.neighbourProbe) return;
+    if (!this.#ctx.keepsSuspicionsLocal || !this.#ctx.config.neighbourProbe) return;
     const next = this.neighbour.firstAlive();
     if (next !== undefined && next !== this.neighbour.get()) this.#begin(next);
   }
@@ -146,7 +146,7 @@ export class Prober {
     if (this.#probed.has(slot)) return true;
     const { config, roster, health, nowMs } = this.#ctx;
     if (!roster.isActive(slot)) return false;
-    const patience = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.patience;
+    const patience = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.ackTimeoutScale;
     const factor = Math.max(this.#ctx.slowdownWith(slot), patience);
     const sequence = this.#nextSequence();
     const allowedMs = config.probeIntervalMs * Math.max(health.factor, factor);

@@ -20,7 +20,7 @@ interface Suspicion {
 }
 
 /** What to do when the timer of a suspicion fires. */
-export type Due = "nothing" | "ping" | "declare";
+export type SuspicionAction = "nothing" | "ping" | "declare";
 
 /** The running suspicions, with one timer per suspect. */
 export class Suspicions {
@@ -86,7 +86,7 @@ export class Suspicions {
   }
 
   /** Handles a timer. */
-  fire(slot: Slot, turn: number): Due {
+  fire(slot: Slot, turn: number): SuspicionAction {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion?.turn !== turn) return "nothing";
     if (this.#ctx.slowdown > suspicion.slowdown) {

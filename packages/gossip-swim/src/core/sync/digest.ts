@@ -6,8 +6,8 @@ import { noBytes } from "../../codec/bytes.ts";
 import { encodeStream } from "../../codec/stream/encode-stream.ts";
 import { StreamReader } from "../../codec/stream/stream-reader.ts";
 import { isCodecError } from "../../errors.ts";
-import { isInParts } from "../../internal/parts-digest.ts";
-import { DIGEST_PARTS } from "../members/roster.ts";
+import { isInBuckets } from "../../internal/bucket-digest.ts";
+import { DIGEST_BUCKETS } from "../members/roster.ts";
 import { mergeState, stateMessage } from "./push-pull.ts";
 
 /** Types of this package's own messages on streams. Types from 16 belong to the application. */
@@ -29,7 +29,7 @@ export function answerDigest(ctx: Context, digest: Uint8Array): ExtensionMessage
 
 /** Encodes `one bit per bucket (8 bytes) | the members of those buckets, as a push/pull`. */
 function encodeParts(ctx: Context, parts: Uint8Array): Uint8Array {
-  const isWanted = (slot: Slot): boolean => isInParts(parts, ctx.roster.directory.hashOf(slot));
+  const isWanted = (slot: Slot): boolean => isInBuckets(parts, ctx.roster.directory.hashOf(slot));
   const state = encodeStream(stateMessage(ctx, { isJoin: false, isWanted }), { compress: false });
   const body = new Uint8Array(parts.length + state.length);
   body.set(parts);
@@ -47,20 +47,20 @@ export function mergeDifference(
   body: Uint8Array,
 ): ExtensionMessage | undefined | false {
   if (body.length === 0) return undefined;
-  const parts = body.subarray(0, DIGEST_PARTS / 8);
+  const parts = body.subarray(0, DIGEST_BUCKETS / 8);
   const state = decodeState(ctx, body.subarray(parts.length));
   if (state === undefined) return false;
   mergeState(ctx, membership, state);
   const theirs = new Map(state.entries.map((entry) => [entry.announcement.name, entry]));
   const { roster } = ctx;
-  const isNews = (slot: Slot): boolean => {
-    if (!isInParts(parts, roster.directory.hashOf(slot))) return false;
+  const isMissingOnPeer = (slot: Slot): boolean => {
+    if (!isInBuckets(parts, roster.directory.hashOf(slot))) return false;
     const entry = theirs.get(roster.nameOf(slot));
     if (entry === undefined) return roster.isActive(slot);
     const isSame = entry.announcement.incarnation === roster.incarnationOf(slot);
     return !isSame || entry.state !== roster.stateOf(slot);
   };
-  const news = stateMessage(ctx, { isJoin: false, isWanted: isNews });
+  const news = stateMessage(ctx, { isJoin: false, isWanted: isMissingOnPeer });
   if (news.entries.length === 0) return undefined;
   return {
     type: "extension",

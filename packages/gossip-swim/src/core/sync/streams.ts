@@ -5,11 +5,11 @@ import type { StreamId } from "../effects.ts";
 import { streamsMax } from "../../limits.ts";
 
 /** Called once with the response, or with undefined if there is none. Returns whether it was useful. */
-export type OnAnswer = (answer: StreamMessage | undefined) => boolean;
+export type ResponseHandler = (answer: StreamMessage | undefined) => boolean;
 
 /** Streams that the core requested and that are not answered yet. */
 export class Streams {
-  readonly #open = new Map<StreamId, OnAnswer>();
+  readonly #open = new Map<StreamId, ResponseHandler>();
   readonly #ctx: Context;
   #lastId = 0;
 
@@ -21,7 +21,7 @@ export class Streams {
   open(
     to: Address,
     request: StreamMessage,
-    { onAnswer, timeoutMs }: { readonly onAnswer: OnAnswer; readonly timeoutMs?: number },
+    { onAnswer, timeoutMs }: { readonly onAnswer: ResponseHandler; readonly timeoutMs?: number },
   ): StreamId | undefined {
     if (this.#open.size >= streamsMax) return undefined;
     this.#lastId += 1;

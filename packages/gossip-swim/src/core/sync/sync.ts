@@ -9,8 +9,8 @@ import type { StreamId } from "../effects.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Streams } from "./streams.ts";
 import { noBytes } from "../../codec/bytes.ts";
-import { handOver } from "../dissemination/batches.ts";
-import { Round } from "../round.ts";
+import { sendToDistributor } from "../dissemination/batches.ts";
+import { RoundTimer } from "../round.ts";
 import { encodeText } from "../../codec/text.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
 import { smallClusterMembersMax } from "../../limits.ts";
@@ -20,7 +20,7 @@ import { mergeState, stateMessage } from "./push-pull.ts";
 import { addressesOf, Reconnection } from "./reconnection.ts";
 
 /** Fraction of state exchanges that still run while updates about joins or slow members are spreading. Views differ during that time, but gossip reconciles them. */
-const SHARE_DURING_NEWS = 1 / 4;
+const SYNC_FRACTION_DURING_GOSSIP = 1 / 4;
 
 /** State exchanges: when joining, periodically with a random member, and with unreachable ones. */
 export class Sync {
@@ -29,8 +29,8 @@ export class Sync {
   readonly #streams: Streams;
   readonly #membership: Membership;
   readonly #reconnection: Reconnection;
-  readonly #syncRound: Round;
-  readonly #reconnectRound: Round;
+  readonly #syncRound: RoundTimer;
+  readonly #reconnectRound: RoundTimer;
 
   constructor(ctx: Context, streams: Streams, membership: Membership) {
     this.#ctx = ctx;
@@ -38,8 +38,8 @@ export class Sync {
     this.#membership = membership;
     this.#reconnection = new Reconnection(ctx);
     this.metaFetches = new MetaFetches(ctx, streams, membership);
-    this.#syncRound = new Round(ctx, "sync");
-    this.#reconnectRound = new Round(ctx, "reconnect");
+    this.#syncRound = new RoundTimer(ctx, "sync");
+    this.#reconnectRound = new RoundTimer(ctx, "reconnect");
   }
 
   start(): void {
@@ -63,17 +63,18 @@ export class Sync {
     if (!this.#syncRound.isDue(turn)) return;
     const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
     this.#syncRound.set(
-      this.#spread(Math.max(slowdown, this.#ctx.stretch) * config.syncIntervalMs),
+      this.#spread(Math.max(slowdown, this.#ctx.intervalScale) * config.syncIntervalMs),
     );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
     // A stream costs as much as a hundred packets, if it has a TLS handshake.
-    if (isViewShared || (this.#isNewsSpreading() && random.next() > SHARE_DURING_NEWS)) return;
+    if (isViewShared || (this.#isGossipPending() && random.next() > SYNC_FRACTION_DURING_GOSSIP))
+      return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));
-    if (peer === undefined || !this.#ctx.mayBother(peer)) return;
-    const isKin = roster.announcementOf(peer).extensions > 0;
+    if (peer === undefined || !this.#ctx.shouldContact(peer)) return;
+    const supportsExtensions = roster.announcementOf(peer).extensions > 0;
     // Only whole states carry the application's data.
-    const mayCompare = config.syncDigests && isKin && hooks.userState === undefined;
+    const mayCompare = config.syncDigests && supportsExtensions && hooks.userState === undefined;
     if (mayCompare) this.#compare(roster.addressOf(peer));
     else if (random.next() < 1 / intervalFactor(roster.size)) {
       this.#request(roster.addressOf(peer), false);
@@ -82,7 +83,7 @@ export class Sync {
 
   reconnectRound(turn: number): void {
     if (!this.#reconnectRound.isDue(turn)) return;
-    const { config, stretch } = this.#ctx;
+    const { config, intervalScale: stretch } = this.#ctx;
     this.#reconnectRound.set(this.#spread(stretch * config.reconnectIntervalMs));
     this.#membership.reap();
     const seed = this.#reconnection.choose();
@@ -95,7 +96,8 @@ export class Sync {
     const own = stateMessage(this.#ctx, { isJoin: message.isJoin });
     mergeState(this.#ctx, this.#membership, message);
     const [sender] = message.entries;
-    if (message.isJoin && sender !== undefined) handOver(this.#ctx, sender.announcement.name);
+    if (message.isJoin && sender !== undefined)
+      sendToDistributor(this.#ctx, sender.announcement.name);
     return own;
   }
 
@@ -139,8 +141,8 @@ export class Sync {
     const { localName } = this.#ctx;
     for (const { announcement, state } of entries)
       if (state === "alive" && announcement.name !== localName)
-        this.#ctx.dropNews(announcement.name);
-    handOver(this.#ctx, localName);
+        this.#ctx.cancelBroadcast(announcement.name);
+    sendToDistributor(this.#ctx, localName);
   }
 
   #compare(to: Address): void {
@@ -154,9 +156,9 @@ export class Sync {
     this.#streams.open(to, digestMessage(this.#ctx), { onAnswer });
   }
 
-  #isNewsSpreading(): boolean {
+  #isGossipPending(): boolean {
     const { rumours, batched } = this.#ctx;
-    return rumours.patientSize + batched.received.patientSize > 0;
+    return rumours.lowPrioritySize + batched.received.lowPrioritySize > 0;
   }
 
   #spread(meanMs: number): number {

@@ -8,7 +8,7 @@ import { lamportTimeMax } from "./limits.ts";
  * Reads the fields of one of Serf's structs. Missing and nil fields are zero or empty. All methods throw CodecError
  * `malformed` and `too-large`.
  */
-export class Body {
+export class MessageBody {
   readonly #fields: ReadonlyMap<string, Value>;
 
   constructor(value: Value) {
@@ -61,8 +61,8 @@ export class Body {
     return [...(value as ReadonlyMap<string, Value>)];
   }
 
-  body(name: string): Body {
-    return new Body(this.#fields.get(name));
+  body(name: string): MessageBody {
+    return new MessageBody(this.#fields.get(name));
   }
 }
 

@@ -1,7 +1,7 @@
 import { Packer } from "../../codec/msgpack/packer.ts";
 import { readValue } from "../../codec/msgpack/read-value.ts";
 import { CodecError } from "../../errors.ts";
-import { Body, numberOf } from "./body.ts";
+import { MessageBody, numberOf } from "./body.ts";
 
 /**
  * A position in a space where distances are round-trip times in seconds. It gives an estimate between any two members
@@ -77,7 +77,7 @@ export function encodeCoordinate({ vector, height, adjustment, error }: Coordina
 export function decodeCoordinate(bytes: Uint8Array): Coordinate {
   if (bytes[0] !== MARK)
     throw new CodecError("unsupported", "the coordinate has an unknown version");
-  const body = new Body(readValue(bytes, 1).value);
+  const body = new MessageBody(readValue(bytes, 1).value);
   const coordinate = {
     vector: body.list("Vec").map(numberOf),
     height: body.number("Height"),

@@ -1,14 +1,14 @@
 import { readValue, type Value } from "../../codec/msgpack/read-value.ts";
 import type { Tags } from "./tags.ts";
-import { Body, textOf } from "./body.ts";
-import { occursIn } from "./expression.ts";
+import { MessageBody, textOf } from "./body.ts";
+import { matchesRegex } from "./bounded-regex.ts";
 import { eventBytesMax, filtersMax } from "./limits.ts";
 import { encodeSerf } from "./messages.ts";
 
 const filterTypes = { names: 0, tag: 1 } as const;
 
 /** The members that a query addresses. */
-export interface Audience {
+export interface QueryFilters {
   /** Only these members. */
   readonly names?: readonly string[] | undefined;
   /** Only members whose tags match: tag names with regular expressions. */
@@ -16,7 +16,7 @@ export interface Audience {
 }
 
 /** Encodes the filters of a query. */
-export function encodeFilters({ names, tags = {} }: Audience): readonly Uint8Array[] {
+export function encodeFilters({ names, tags = {} }: QueryFilters): readonly Uint8Array[] {
   const byTag = Object.entries(tags).map(([Tag, Expr]) =>
     encodeSerf(filterTypes.tag, { Expr, Tag }),
   );
@@ -27,7 +27,7 @@ export function encodeFilters({ names, tags = {} }: Audience): readonly Uint8Arr
  * Whether a query addresses a member: all filters must match. Unknown filters match no member.
  * @throws CodecError
  */
-export function isMeantFor(
+export function matchesFilters(
   filters: readonly Uint8Array[],
   { name, tags }: { readonly name: string; readonly tags: Tags },
 ): boolean {
@@ -38,9 +38,9 @@ export function isMeantFor(
       case filterTypes.names:
         return Array.isArray(value) && value.some((each: Value) => textOf(each) === name);
       case filterTypes.tag: {
-        const body = new Body(value);
+        const body = new MessageBody(value);
         const tag = tags[body.text("Tag", eventBytesMax)] ?? "";
-        return occursIn(tag, body.text("Expr", eventBytesMax));
+        return matchesRegex(tag, body.text("Expr", eventBytesMax));
       }
       default:
         return false;

@@ -1,5 +1,5 @@
 import { readValue } from "../../codec/msgpack/read-value.ts";
-import { Body } from "./body.ts";
+import { MessageBody } from "./body.ts";
 import { encodeSerf, serfTypes } from "./messages.ts";
 
 /** The encryption keys of this node. Methods throw errors with a reason. A `KeyRing` implements it. */
@@ -30,7 +30,7 @@ export function answerKeyQuery(
   try {
     if (keys === undefined) return encodeAnswer({ Message: "this node does not encrypt" });
     if (!isChange(name)) return encodeList(keys.list(), answerBytesMax);
-    const request = new Body(readValue(payload, 1).value);
+    const request = new MessageBody(readValue(payload, 1).value);
     keys[changes[name]](request.bytes("Key", KEY_BYTES_MAX));
     onKeysChange();
     return encodeAnswer({ Result: true });

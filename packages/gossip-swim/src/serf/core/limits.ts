@@ -29,7 +29,7 @@ export const lamportTimeMax: number = 2 ** 52;
 export const responseBytesMax = 1024;
 
 /** Queries of this node that wait for responses. Failure mode: the oldest receives no more responses. */
-export const questionsMax = 64;
+export const openQueriesMax = 64;
 
 /** Maximum timeout of a query in milliseconds: the limit of timers. Failure mode: `query` throws `invalid-argument`. */
 export const queryTimeoutMsMax: number = 2 ** 31 - 1;

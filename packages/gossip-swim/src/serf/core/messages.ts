@@ -3,7 +3,7 @@ import { Packer } from "../../codec/msgpack/packer.ts";
 import { readValue } from "../../codec/msgpack/read-value.ts";
 import { CodecError } from "../../errors.ts";
 import { nameBytesMax } from "../../limits.ts";
-import { Body, bytesOf } from "./body.ts";
+import { MessageBody, bytesOf } from "./body.ts";
 import { eventBytesMax } from "./limits.ts";
 
 /** First byte of Serf's messages. */
@@ -146,7 +146,7 @@ export function decodeSerf(bytes: Uint8Array): SerfMessage | undefined {
   const type = bytes[0];
   if (type === undefined) throw new CodecError("truncated", "the message is empty");
   const { value, end } = readValue(bytes, 1);
-  const body = new Body(value);
+  const body = new MessageBody(value);
   switch (type) {
     case serfTypes.leave:
     case serfTypes.join:
@@ -164,12 +164,12 @@ export function decodeSerf(bytes: Uint8Array): SerfMessage | undefined {
   }
 }
 
-function readIntent(type: Intent["type"], body: Body): Intent {
+function readIntent(type: Intent["type"], body: MessageBody): Intent {
   const name = body.text("Node", nameBytesMax);
   return { type, time: body.time("LTime"), name, prune: body.isTrue("Prune") };
 }
 
-function readUserEvent(body: Body): UserEvent {
+function readUserEvent(body: MessageBody): UserEvent {
   return {
     type: "event",
     time: body.time("LTime"),
@@ -179,7 +179,7 @@ function readUserEvent(body: Body): UserEvent {
   };
 }
 
-function readQuery(body: Body): Query {
+function readQuery(body: MessageBody): Query {
   const asked = body.uint("Flags", u32Max);
   return {
     type: "query",
@@ -199,7 +199,7 @@ function readQuery(body: Body): Query {
   };
 }
 
-function readResponse(body: Body): Response {
+function readResponse(body: MessageBody): Response {
   return {
     type: "response",
     time: body.time("LTime"),
@@ -210,7 +210,7 @@ function readResponse(body: Body): Response {
   };
 }
 
-function readDestination(body: Body): Destination {
+function readDestination(body: MessageBody): Destination {
   const address = body.body("DestAddr");
   return {
     name: body.text("DestName", nameBytesMax),

@@ -6,7 +6,7 @@ import type { Answer, Destination, Query, Relay, Response } from "./messages.ts"
 import { noBytes } from "../../codec/bytes.ts";
 import { decodeText } from "../../codec/text.ts";
 import { ipBytes, isSameIp } from "../../ip.ts";
-import { isMeantFor } from "./filters.ts";
+import { matchesFilters } from "./filters.ts";
 import { responseBytesMax } from "./limits.ts";
 import { encodeRelay, encodeResponse, encodeSerf, INTERNAL, serfTypes } from "./messages.ts";
 
@@ -44,7 +44,7 @@ const RESPONSE_HEADER_BYTES = 192;
 const statuses = { alive: 1, leaving: 2, left: 3, failed: 4 } as const;
 
 /** Answers queries, and relays answers of other members, in case the direct response is lost. */
-export class Queries {
+export class QueryResponder {
   readonly #ports: QueryPorts;
 
   constructor(ports: QueryPorts) {
@@ -55,7 +55,7 @@ export class Queries {
   answer(query: Query): void {
     const { name: from, member } = this.#ports;
     const tags = member(from)?.tags ?? {};
-    if (!isMeantFor(query.filters, { name: from, tags })) return;
+    if (!matchesFilters(query.filters, { name: from, tags })) return;
     if (query.wantsAck) this.#respond(query, { from, isAck: true, payload: noBytes });
     const payload = this.#answerOf(query);
     if (payload !== undefined) this.#respond(query, { from, isAck: false, payload });

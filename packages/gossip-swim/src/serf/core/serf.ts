@@ -3,8 +3,8 @@ import type { Member } from "../../member.ts";
 import type { BroadcastOptions } from "../../swim.ts";
 import type { SerfEvent, TaggedMember } from "./member.ts";
 import type { Destination, Intent, Query, UserEvent } from "./messages.ts";
-import { Queries, type QueryPorts } from "./queries.ts";
-import { checkQuery, OpenQueries, type OwnQuery, type SerfAnswer } from "./questions.ts";
+import { QueryResponder, type QueryPorts } from "./queries.ts";
+import { checkQuery, OpenQueries, type OwnQuery, type SerfAnswer } from "./open-queries.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { SwimError } from "../../errors.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
@@ -14,7 +14,7 @@ import { decodeCoordinate, encodeCoordinate } from "./coordinate.ts";
 import { encodeFilters } from "./filters.ts";
 import { LamportClock } from "./lamport-clock.ts";
 import { decodeSerf, encodeQuery, encodeSerf, serfTypes } from "./messages.ts";
-import { Recent } from "./recent.ts";
+import { RecentMessages } from "./recent-messages.ts";
 import { Statuses } from "./statuses.ts";
 import { decodeTags } from "./tags.ts";
 import { decodeUserState, encodeUserState } from "./user-state.ts";
@@ -40,12 +40,12 @@ export class Serf {
   readonly #ports: SerfPorts;
   readonly #clock = new LamportClock();
   readonly #statuses = new Statuses();
-  readonly #events = new Recent<UserEvent>(
+  readonly #events = new RecentMessages<UserEvent>(
     (a, b) => a.name === b.name && isSameBytes(a.payload, b.payload),
   );
   /** Ids of queries, which distinguish those with the same time. */
-  readonly #queries = new Recent<number>((a, b) => a === b);
-  readonly #answers: Queries;
+  readonly #queries = new RecentMessages<number>((a, b) => a === b);
+  readonly #answers: QueryResponder;
   readonly #questions = new OpenQueries();
   readonly #vivaldi: Vivaldi;
   #isLeaving = false;
@@ -54,7 +54,7 @@ export class Serf {
   constructor(ports: SerfPorts) {
     this.#ports = ports;
     this.#vivaldi = new Vivaldi(ports.random);
-    this.#answers = new Queries({
+    this.#answers = new QueryResponder({
       ...ports,
       members: () => this.members(),
       member: (name) => this.member(name),

@@ -4,7 +4,7 @@ import { decodeText } from "../../codec/text.ts";
 import { writeValue } from "../../codec/msgpack/write-value.ts";
 import { isCodecError, SwimError } from "../../errors.ts";
 import { metaAnnouncedBytesMax } from "../../limits.ts";
-import { requireType } from "../../mistakes.ts";
+import { requireType } from "../../argument-checks.ts";
 
 /** A member's tags for applications, such as `{ role: "web" }`. About 500 bytes in total. */
 export type Tags = Readonly<Record<string, string>>;

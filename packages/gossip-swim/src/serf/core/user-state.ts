@@ -1,7 +1,7 @@
 import { readValue, type Value } from "../../codec/msgpack/read-value.ts";
 import { encodeSerf, type Intent, serfTypes, type UserEvent } from "./messages.ts";
 import { CodecError } from "../../errors.ts";
-import { Body, numberOf, textOf } from "./body.ts";
+import { MessageBody, numberOf, textOf } from "./body.ts";
 import { eventBytesMax, lamportTimeMax } from "./limits.ts";
 
 /** Serf's data in a state exchange, in addition to the members. */
@@ -41,7 +41,7 @@ export function encodeUserState(state: UserState): Uint8Array {
 export function decodeUserState(bytes: Uint8Array): UserState {
   if (bytes[0] !== serfTypes.state)
     throw new CodecError("unsupported", "the state exchange has no data of Serf");
-  const body = new Body(readValue(bytes, 1).value);
+  const body = new MessageBody(readValue(bytes, 1).value);
   const left = new Set(body.list("LeftMembers").map(textOf));
   return {
     time: body.time("LTime"),
@@ -58,10 +58,10 @@ export function decodeUserState(bytes: Uint8Array): UserState {
 }
 
 function readSlot(slot: Value): readonly UserEvent[] {
-  const body = new Body(slot);
+  const body = new MessageBody(slot);
   const time = body.time("LTime");
   return body.list("Events").map((value) => {
-    const event = new Body(value);
+    const event = new MessageBody(value);
     return {
       type: "event",
       time,

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { Health } from "../../../src/core/probe/health.ts";
+import { LocalHealth } from "../../../src/core/probe/health.ts";
 
 test("the score stays within its bounds, and the factor is one more", () => {
-  const health = new Health(8);
+  const health = new LocalHealth(8);
   health.improve();
   expect([health.score, health.factor]).toEqual([0, 1]);
   health.worsen(20);

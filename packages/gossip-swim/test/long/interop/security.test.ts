@@ -4,7 +4,7 @@ import type { Address } from "../../../src/address.ts";
 import { createKeyRing } from "../../../src/security/key-ring.ts";
 import { openPacket, sealPacket } from "../../../src/security/packet.ts";
 import { createSecurity, type Security } from "../../../src/security/security.ts";
-import { StreamOpener } from "../../../src/security/stream-opener.ts";
+import { StreamDecryptor } from "../../../src/security/stream-decryptor.ts";
 import { sealStream } from "../../../src/security/stream.ts";
 import { hex, key32 } from "../../security/vectors.ts";
 import { eventually, HOST, openSockets } from "../../node/open-sockets.ts";
@@ -45,7 +45,7 @@ async function ask(agent: Address, request: Uint8Array, security: Security): Pro
   const { sockets } = await openSockets();
   const stream = await sockets.dial(agent);
   await stream.send(request);
-  const opener = new StreamOpener(security, "acceptor");
+  const opener = new StreamDecryptor(security, "acceptor");
   let answer = "";
   for await (const chunk of stream.frames) {
     answer += Buffer.from(opener.push(chunk) ?? []).toString("latin1");

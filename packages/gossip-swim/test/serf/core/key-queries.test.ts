@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readValue } from "../../../src/codec/msgpack/read-value.ts";
 import { createKeyRing, type KeyRing } from "../../../src/security/key-ring.ts";
-import { Body, textOf } from "../../../src/serf/core/body.ts";
+import { MessageBody, textOf } from "../../../src/serf/core/body.ts";
 import { answerKeyQuery } from "../../../src/serf/core/key-queries.ts";
 import { encodeSerf, serfTypes } from "../../../src/serf/core/messages.ts";
 
@@ -20,7 +20,7 @@ function ask(
   const answer = answerKeyQuery(query, { keys, onKeysChange: () => (changes += 1) }, bytesMax);
   if (answer === undefined) return undefined;
   expect(answer[0]).toBe(serfTypes.keyResponse);
-  const body = new Body(readValue(answer, 1).value);
+  const body = new MessageBody(readValue(answer, 1).value);
   return {
     changes,
     isDone: body.isTrue("Result"),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Writable, WritableFields } from "../../../src/codec/msgpack/write-value.ts";
 import { readValue } from "../../../src/codec/msgpack/read-value.ts";
-import { Body } from "../../../src/serf/core/body.ts";
+import { MessageBody } from "../../../src/serf/core/body.ts";
 import { encodeSerf, serfTypes } from "../../../src/serf/core/messages.ts";
 import { ascii, hex } from "../../codec/captures.ts";
 import { createSerfCluster, type SerfNode } from "./cluster.ts";
@@ -13,10 +13,10 @@ const IS_DIRECT = 2;
 function ask(query: WritableFields, names: readonly string[] = ["a", "b", "c"]) {
   const nodes = createSerfCluster(...names) as Record<"a" | "b" | "c", SerfNode>;
   const answers: string[] = [];
-  let last = new Body(undefined);
+  let last = new MessageBody(undefined);
   nodes.a.serf.handleMessage = (message) => {
     if (message[0] !== serfTypes.response) return;
-    const body = new Body(readValue(message, 1).value);
+    const body = new MessageBody(readValue(message, 1).value);
     expect(body.uint("ID", 99)).toBe(5);
     last = body;
     const isAck = body.uint("Flags", 1) === 1;
@@ -76,7 +76,7 @@ test("a query about a name is answered with the known member, unless it is about
     ask({ Name: "_serf_conflict", Payload: ascii(name), Flags: IS_DIRECT });
   const { payload } = about("c");
   expect(payload[0]).toBe(serfTypes.conflict);
-  const member = new Body(readValue(payload, 1).value);
+  const member = new MessageBody(readValue(payload, 1).value);
   expect(member.text("Name", 9)).toBe("c");
   expect(member.bytes("Addr", 16)).toEqual(hex("0a000002"));
   expect(["Port", "Status", "DelegateCur"].map((name) => member.uint(name, 9999))).toEqual([

@@ -6,7 +6,7 @@ import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
 import type { Disk } from "../platform.ts";
 import { type Identity, identitySchema, toBase64 } from "./identity.ts";
-import { lock, unlock } from "./lock.ts";
+import { lock, unlock } from "./autolock.ts";
 
 /** Adds the field `checksum`, which earlier releases ignore. It does not depend on white space. */
 function withChecksum(fields: object): object {
@@ -18,7 +18,7 @@ function checksumOf(fields: object): string {
 }
 
 /** For files without a checksum: checks that id, key and certificates fit together. May also throw if they do not. */
-function areCredentialsSound({ nodeId, credentials, trust }: Identity): boolean {
+function areCredentialsConsistent({ nodeId, credentials, trust }: Identity): boolean {
   if (credentials === undefined || trust === undefined) return true;
   const { chain, key, issuer } = credentials;
   const [own, root] = [new X509Certificate(chain), new X509Certificate(trust.root)];
@@ -90,7 +90,7 @@ function decode(text: string): Identity | LockedIdentity {
   const isSound =
     checksum === undefined
       ? Object.keys(fields).every((name) => name in stored) &&
-        ("locked" in stored || areCredentialsSound(stored))
+        ("locked" in stored || areCredentialsConsistent(stored))
       : checksum === checksumOf(fields);
   if (!isSound) throw new RangeError("its content was changed");
   return stored;

@@ -6,19 +6,23 @@ import { type BlobReference, findArtifact, hostnameOf, type SwarmStore } from "@
 import { withResolvers } from "@waggle/swarm-state/internal";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { byLabel, counter, type Family, gauge } from "../../base/registry.ts";
+import { byLabel, counter, type MetricFamily, gauge } from "../../base/metrics-registry.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { type BlobDialer, type RemoteHolder, remoteHolder } from "../../protocols/blobs/client.ts";
+import {
+  type BlobDialer,
+  type RemoteBlobReplica,
+  remoteHolder,
+} from "../../protocols/blobs/client.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { StoredDelta } from "../../protocols/blobs/messages.ts";
 import { createBlobServer } from "../../protocols/blobs/server.ts";
-import { Bases } from "./bases.ts";
+import { DeltaBases } from "./delta-bases.ts";
 import { BlobFiles } from "./blob-files.ts";
-import { ArtifactKeeper } from "./keeper.ts";
+import { ArtifactReplicator } from "./replicator.ts";
 import { EARLY_COPY_BYTES_MIN, STORE_COPY_TIMEOUT_MS } from "./limits.ts";
-import { uploadedBlobsOf } from "./manifest.ts";
-import { OwnBlobs } from "./own-blobs.ts";
+import { listUploadedBlobs } from "./manifest.ts";
+import { LocalBlobs } from "./local-blobs.ts";
 
 export interface ArtifactStoreOptions extends Pick<
   NodeContext,
@@ -33,10 +37,10 @@ export interface ArtifactStoreOptions extends Pick<
 
 /** A manager's images and bundles. It takes uploads, keeps a copy of every artifact, and serves `blobs/1`. */
 export class ArtifactStore implements ArtifactsPort {
-  readonly own: OwnBlobs;
+  readonly own: LocalBlobs;
   readonly #options: ArtifactStoreOptions;
   readonly #files: BlobFiles;
-  readonly #keeper: ArtifactKeeper;
+  readonly #keeper: ArtifactReplicator;
   readonly #stopped = new AbortController();
 
   constructor(options: ArtifactStoreOptions) {
@@ -46,12 +50,12 @@ export class ArtifactStore implements ArtifactsPort {
     const files = new BlobFiles(platform.disk, options.dataDirectory);
     const onLost = (digest: string): void =>
       this.#keeper.check(store.view().listBy("artifact", "blob", digest));
-    const own = new OwnBlobs({ nodeId, files, clock, logger, signal, onLost });
-    const others = (): RemoteHolder[] => this.#others();
+    const own = new LocalBlobs({ nodeId, files, clock, logger, signal, onLost });
+    const others = (): RemoteBlobReplica[] => this.#others();
     this.#options = options;
     this.#files = files;
     this.own = own;
-    this.#keeper = new ArtifactKeeper({ ...options, files, own, others, clock, signal });
+    this.#keeper = new ArtifactReplicator({ ...options, files, own, others, clock, signal });
     const copy = this.#copy.bind(this);
     network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
   }
@@ -70,21 +74,21 @@ export class ArtifactStore implements ArtifactsPort {
     content: AsyncIterable<Uint8Array>,
     bases?: UploadBases,
   ): Promise<void> {
-    await this.#watchingRoom(this.#files.write(blob, content));
+    await this.#checkSpaceAfter(this.#files.write(blob, content));
     this.own.want(blob.digest);
     if (blob.size < EARLY_COPY_BYTES_MIN) return;
-    const delta = bases instanceof Bases ? await this.#storeDelta(blob, bases) : undefined;
+    const delta = bases instanceof DeltaBases ? await this.#storeDelta(blob, bases) : undefined;
     // The other managers replicate this blob while the client sends the next. `create` reports failures.
     for (const other of this.#others())
       other.copy([blob], this.own.nodeId, this.#stopped.signal, delta).catch(() => undefined);
   }
 
-  basesOf(digests: readonly string[]): Bases {
-    return new Bases(this.#files, this.#options.store.view(), digests);
+  basesOf(digests: readonly string[]): DeltaBases {
+    return new DeltaBases(this.#files, this.#options.store.view(), digests);
   }
 
   async create(digest: string): Promise<void> {
-    const blobs = await uploadedBlobsOf(this.#files, digest);
+    const blobs = await listUploadedBlobs(this.#files, digest);
     for (const blob of blobs) this.own.want(blob.digest);
     const holders = await this.#copyToMajority(blobs);
     await this.#options.control.createArtifact({ blobs, holders });
@@ -108,7 +112,7 @@ export class ArtifactStore implements ArtifactsPort {
     return fetchBlob({ digest }, { holders, clock, signal: this.#stopped.signal });
   }
 
-  get metrics(): readonly Family[] {
+  get metrics(): readonly MetricFamily[] {
     const copies = (): [string, number][] => {
       const all = [...this.#options.store.view().list("artifact")];
       const held = all.filter(({ holders }) => holders.includes(this.own.nodeId)).length;
@@ -139,7 +143,7 @@ export class ArtifactStore implements ArtifactsPort {
     await this.#keeper.stop();
   }
 
-  #others(): RemoteHolder[] {
+  #others(): RemoteBlobReplica[] {
     const { store, nodeId } = this.#options;
     return [...store.view().listBy("node", "role", "member")].flatMap(({ id, manager }) =>
       id === nodeId || manager === undefined
@@ -151,7 +155,7 @@ export class ArtifactStore implements ArtifactsPort {
   /** Stores a small packed upload, from which the other managers rebuild its blob. No artifact references it, so it stays for a day. */
   async #storeDelta(
     { size }: BlobReference,
-    { artifacts, delta }: Bases,
+    { artifacts, delta }: DeltaBases,
   ): Promise<StoredDelta | undefined> {
     if (delta === undefined || delta.length > size / 2 || this.#others().length === 0)
       return undefined;
@@ -170,11 +174,11 @@ export class ArtifactStore implements ArtifactsPort {
     const rebuild =
       delta &&
       (() => this.basesOf(delta.bases).unpack(fetchBlob({ digest: delta.digest }, source)));
-    return this.#watchingRoom(this.own.fetch(blobs, holders, rebuild));
+    return this.#checkSpaceAfter(this.own.fetch(blobs, holders, rebuild));
   }
 
   /** Rechecks the disk space after a write, whether or not it succeeded. */
-  #watchingRoom(write: Promise<void>): Promise<void> {
+  #checkSpaceAfter(write: Promise<void>): Promise<void> {
     return write.finally(() => this.#keeper.check([]));
   }
 

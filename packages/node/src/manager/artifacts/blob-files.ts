@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { createNodeVfs, type Vfs, type VfsFile } from "@waggle/raft-storage/file";
-import { collected } from "@waggle/swarm-agent/internal";
+import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { BlobReference } from "@waggle/swarm-state";
 import { isDigest, oneAtATime } from "@waggle/swarm-state/internal";
 import { codeOf, NodeError } from "../../base/errors.ts";
@@ -10,11 +10,11 @@ import { BLOB_CHUNK_BYTES } from "../../protocols/blobs/limits.ts";
 import type { OpenBlob } from "../../protocols/blobs/messages.ts";
 import { BLOB_FOLDER } from "../../member-files.ts";
 import { BLOB_SYNC_BYTES } from "./limits.ts";
-import { StoreRoom } from "./room.ts";
+import { BlobSpaceGuard } from "./blob-space-guard.ts";
 
 /** The blobs of a manager, as files that are named by their digests. A file gets its name when it is complete and durable. */
 export class BlobFiles {
-  readonly room: StoreRoom;
+  readonly room: BlobSpaceGuard;
   readonly #disk: Disk;
   readonly #vfs: Vfs;
   readonly #folder: string;
@@ -28,7 +28,7 @@ export class BlobFiles {
     this.#disk = disk;
     this.#vfs = disk.blobs ?? createNodeVfs();
     this.#folder = join(dataDirectory, BLOB_FOLDER);
-    this.room = new StoreRoom(disk, dataDirectory);
+    this.room = new BlobSpaceGuard(disk, dataDirectory);
   }
 
   /** The digests of all files. Deletes what interrupted writes have left. */
@@ -55,7 +55,7 @@ export class BlobFiles {
   async read(digest: string, offset = 0): Promise<OpenBlob> {
     const size = await this.sizeOf(digest);
     if (size === undefined) throw new NodeError("unavailable", "it has no copy");
-    return { size, chunks: collected(this.#chunks(digest, offset, size)) };
+    return { size, chunks: withPeriodicGc(this.#chunks(digest, offset, size)) };
   }
 
   /** Reads a blob from this byte on, and resolves to the filled part of `into`. That is empty at the end, and after a failure. */
@@ -127,7 +127,7 @@ export class BlobFiles {
     // One sync runs while the next bytes are written.
     let syncing = Promise.resolve();
     try {
-      for await (const chunk of collected(content)) {
+      for await (const chunk of withPeriodicGc(content)) {
         if (written + chunk.length > size) throw mismatch(digest, size);
         for (let at = 0; at < chunk.length;)
           at += await file.write(chunk.subarray(at), written + at);

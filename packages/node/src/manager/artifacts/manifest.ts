@@ -12,10 +12,13 @@ const manifestSchema = z.object({ config: descriptor, layers: z.array(descriptor
  * The blobs of an uploaded manifest: itself first, and each one once.
  * @throws NodeError `invalid-argument` if it is no manifest, or one of the files is missing.
  */
-export async function uploadedBlobsOf(files: BlobFiles, digest: string): Promise<BlobReference[]> {
+export async function listUploadedBlobs(
+  files: BlobFiles,
+  digest: string,
+): Promise<BlobReference[]> {
   const size = await files.sizeOf(digest);
   if (size === undefined) throw notUploaded(digest);
-  const manifest = size > MANIFEST_BYTES_MAX ? undefined : parse(await textOf(files, digest));
+  const manifest = size > MANIFEST_BYTES_MAX ? undefined : parse(await readBlobText(files, digest));
   if (manifest === undefined) {
     if (await files.removeIfDamaged(digest)) throw notUploaded(digest);
     throw new NodeError("invalid-argument", `${digest} is not an OCI manifest. Nothing changed.`);
@@ -32,7 +35,7 @@ export async function uploadedBlobsOf(files: BlobFiles, digest: string): Promise
   return [...blobs.values()];
 }
 
-async function textOf(files: BlobFiles, digest: string): Promise<string> {
+async function readBlobText(files: BlobFiles, digest: string): Promise<string> {
   const parts: Uint8Array[] = [];
   for await (const chunk of (await files.read(digest)).chunks) parts.push(chunk);
   return Buffer.concat(parts).toString();

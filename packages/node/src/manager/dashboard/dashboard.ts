@@ -3,8 +3,12 @@ import { createServer, type RequestListener, type Server, type ServerOptions } f
 import type { AddressInfo, Socket } from "node:net";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { DASHBOARD_HOST, DEFAULT_DASHBOARD_PORT } from "../../base/settings.ts";
-import { BROWSER_CONNECTIONS_MAX, BROWSER_REQUEST_TIMEOUT_MS, DEFAULT_PORTS } from "./limits.ts";
-import { loopbackEntrance } from "./loopback-entrance.ts";
+import {
+  BROWSER_CONNECTIONS_MAX,
+  BROWSER_REQUEST_TIMEOUT_MS,
+  PORT_ATTEMPTS_MAX,
+} from "./limits.ts";
+import { createLoopbackAuthenticator } from "./loopback-authenticator.ts";
 import type { DashboardOptions, DashboardSource, HandlerOptions } from "./options.ts";
 import { tokenOf } from "./token.ts";
 
@@ -42,7 +46,11 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
   }
   // A failed `accept` affects only that client.
   server.on("error", () => undefined);
-  serveBrowsers(server, { ...options, port, entrance: () => loopbackEntrance(options, port) });
+  serveBrowsers(server, {
+    ...options,
+    port,
+    createAuthenticator: () => createLoopbackAuthenticator(options, port),
+  });
   logger.info("dashboard started", { address: `${DASHBOARD_HOST}:${port}` });
   const linkTo = (token: string): string => `http://${DASHBOARD_HOST}:${port}/#token=${token}`;
   const unsubscribe = followToken(manager, (token) => options.onLink(linkTo(token)));
@@ -65,7 +73,10 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
 }
 
 async function listen(server: Server, wanted: number | undefined): Promise<number> {
-  const defaults = Array.from({ length: DEFAULT_PORTS }, (_, at) => DEFAULT_DASHBOARD_PORT + at);
+  const defaults = Array.from(
+    { length: PORT_ATTEMPTS_MAX },
+    (_, at) => DEFAULT_DASHBOARD_PORT + at,
+  );
   const ports = wanted === undefined ? [...defaults, 0] : [wanted];
   for (;;) {
     try {
@@ -102,21 +113,21 @@ export function serveBrowsers(server: Server, options: HandlerOptions): void {
 
 /** Limits connections, evicting unauthenticated ones first. Returns a function that marks a connection as authenticated. */
 function limitConnections(server: Server): (socket: Socket) => void {
-  const strangers = new Set<Socket>();
+  const unauthenticated = new Set<Socket>();
   let open = 0;
   server.on("connection", (socket) => {
     open += 1;
-    strangers.add(socket);
+    unauthenticated.add(socket);
     socket.once("close", () => {
       open -= 1;
-      strangers.delete(socket);
+      unauthenticated.delete(socket);
     });
     if (open <= BROWSER_CONNECTIONS_MAX) return;
-    const [oldest = socket] = strangers;
-    strangers.delete(oldest);
+    const [oldest = socket] = unauthenticated;
+    unauthenticated.delete(oldest);
     oldest.destroy();
   });
-  return (socket) => void strangers.delete(socket);
+  return (socket) => void unauthenticated.delete(socket);
 }
 
 function followToken({ store }: DashboardSource, onToken: (token: string) => void): () => void {

@@ -3,13 +3,13 @@ import { pipeline } from "node:stream/promises";
 import { EngineApiError } from "@waggle/engine-api";
 import { messageOf } from "../../base/errors.ts";
 import { isAllowed } from "./allowlist.ts";
-import type { Visitor } from "./entrance.ts";
+import type { AuthenticatedClient } from "./authenticator.ts";
 import type { Exchange } from "./http.ts";
 
 /** Passes a request for `/api/PATH` to this node's Engine API, without the browser's headers. @throws EngineApiError */
 export async function forwardToEngineApi(
   { request, response, url }: Exchange,
-  { api }: Visitor,
+  { api }: AuthenticatedClient,
 ): Promise<void> {
   const { method = "" } = request;
   const path = /^\/api(\/.*)$/.exec(url.pathname)?.[1] ?? "";

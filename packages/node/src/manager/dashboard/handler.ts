@@ -5,7 +5,7 @@ import { EngineApiError, isEngineApiError } from "@waggle/engine-api";
 import { hasEnded, type SwarmStore, type Task } from "@waggle/swarm-state";
 import { messageOf } from "../../base/errors.ts";
 import { pageEndpoints } from "./endpoints.ts";
-import type { Entrance, Visitor } from "./entrance.ts";
+import type { Authenticator, AuthenticatedClient } from "./authenticator.ts";
 import { forwardToEngineApi } from "./forward.ts";
 import { type Exchange, sendJson } from "./http.ts";
 import { inBatches } from "./in-batches.ts";
@@ -74,18 +74,18 @@ export async function createHandler(options: HandlerOptions): Promise<RequestLis
 class Handler {
   readonly #options: HandlerOptions;
   readonly #files: PageFiles;
-  readonly #entrance: Entrance;
+  readonly #authenticator: Authenticator;
   readonly #terminals = new Terminals();
   #liveStreams = 0;
 
   constructor(options: HandlerOptions, files: PageFiles) {
     this.#options = options;
     this.#files = files;
-    this.#entrance = options.entrance();
+    this.#authenticator = options.createAuthenticator();
   }
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    this.#entrance.receive({ request, response });
+    this.#authenticator.receive({ request, response });
     if (request.url?.startsWith("/") !== true) throw new EngineApiError(400, "the path is invalid");
     const url = new URL(`http://dashboard${request.url}`);
     const isGet = request.method === "GET";
@@ -93,20 +93,20 @@ class Handler {
     if (file !== undefined) {
       response.writeHead(200, { "Content-Type": file.type }).end(file.content);
     } else if (isGet && url.pathname === pageEndpoints.getProof.path) {
-      this.#entrance.prove({ request, response, url });
+      this.#authenticator.prove({ request, response, url });
     } else {
-      const visitor = await this.#entrance.admit({ request, response, url });
+      const client = await this.#authenticator.admit({ request, response, url });
       if (response.destroyed) return;
       this.#options.onAuthorized?.(request.socket);
       if (isGet && url.pathname === pageEndpoints.streamState.path)
-        await this.#streamLive(response, visitor);
-      else await this.#route({ request, response, url }, visitor);
+        await this.#streamLive(response, client);
+      else await this.#route({ request, response, url }, client);
     }
   }
 
-  async #route({ request, response, url }: Exchange, visitor: Visitor): Promise<void> {
+  async #route({ request, response, url }: Exchange, client: AuthenticatedClient): Promise<void> {
     const { manager } = this.#options;
-    const viewer = (): Viewer => ({ caller: visitor.caller, view: manager.store.view() });
+    const viewer = (): Viewer => ({ caller: client.caller, view: manager.store.view() });
     const [, name = "", id = "", last = ""] = /^\/(\w+)\/(\w+)(\/input)?$/.exec(url.pathname) ?? [];
     const endpoint = Object.values<Endpoint>(pageEndpoints).find(
       ({ method, path }) => method === request.method && path === `/${name}/:id${last}`,
@@ -133,18 +133,21 @@ class Handler {
         respond(pageEndpoints.getStorage, await readStorage(manager.store, id));
         break;
       case pageEndpoints.startTerminal:
-        await this.#terminals.start(id, response, visitor);
+        await this.#terminals.start(id, response, client);
         break;
       case pageEndpoints.writeTerminal:
-        await this.#terminals.write(id, request, visitor);
+        await this.#terminals.write(id, request, client);
         respond(pageEndpoints.writeTerminal, {});
         break;
       default:
-        await forwardToEngineApi({ request, response, url }, visitor);
+        await forwardToEngineApi({ request, response, url }, client);
     }
   }
 
-  async #streamLive(response: ServerResponse, { token, caller }: Visitor): Promise<void> {
+  async #streamLive(
+    response: ServerResponse,
+    { token, caller }: AuthenticatedClient,
+  ): Promise<void> {
     if (this.#liveStreams >= LIVE_STREAMS_MAX) {
       throw new EngineApiError(
         503,

@@ -31,7 +31,7 @@ const POLICY = [
 const LOOPBACK = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 
 /** @param managers - A pattern for the origins of other managers. The page looks for one when its own has stopped. */
-export function setSafetyHeaders(response: ServerResponse, managers: string): void {
+export function setSecurityHeaders(response: ServerResponse, managers: string): void {
   response.setHeader("Content-Security-Policy", `${POLICY}; connect-src 'self' ${managers}/proof`);
   response.setHeader("Cross-Origin-Opener-Policy", "same-origin");
   response.setHeader("Cross-Origin-Resource-Policy", "same-origin");

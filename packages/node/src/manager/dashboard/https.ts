@@ -6,11 +6,11 @@ import type { TlsService } from "../users/tls-port.ts";
 import { serveBrowsers, TIMEOUTS } from "./dashboard.ts";
 import { REQUESTS_PER_CONNECTION_MAX } from "./limits.ts";
 import type { HandlerSettings } from "./options.ts";
-import { userEntrance, type UserEntranceOptions } from "./user-entrance.ts";
+import { createUserAuthenticator, type UserAuthenticatorOptions } from "./user-authenticator.ts";
 
 /** The dashboard for users on other machines. */
 export function createHttpsDashboard(
-  options: HandlerSettings & UserEntranceOptions,
+  options: HandlerSettings & UserAuthenticatorOptions,
   port: number,
 ): TlsService {
   const { manager, clock } = options;
@@ -20,7 +20,7 @@ export function createHttpsDashboard(
   serveBrowsers(server, {
     ...options,
     port,
-    entrance: () => userEntrance(options),
+    createAuthenticator: () => createUserAuthenticator(options),
     onAuthorized: (socket) => authenticate.get(socket)?.(),
   });
   // Node starts to check the time limits at this event.

@@ -1,5 +1,5 @@
 /** Ports that a manager tries from the default one upwards. If all are taken, the system chooses one. */
-export const DEFAULT_PORTS = 10;
+export const PORT_ATTEMPTS_MAX = 10;
 /** Connections of browsers. A further one replaces the oldest that has not shown the token, or else is closed. */
 export const BROWSER_CONNECTIONS_MAX = 256;
 /** Time for a browser to send a complete request. After it the connection is closed. */

@@ -14,7 +14,7 @@ import {
   ROWS_PER_TURN,
 } from "./limits.ts";
 import { RecentChanges } from "./recent-changes.ts";
-import { addRow, emptyRows, type Shown } from "./rows.ts";
+import { addRow, emptyRows, type LiveObject } from "./rows.ts";
 import { tokenOf } from "./token.ts";
 import { visibleRows } from "./visible-rows.ts";
 
@@ -34,7 +34,7 @@ export interface LiveOptions {
 export class LiveStream {
   readonly #response: ServerResponse;
   readonly #options: LiveOptions;
-  readonly #changed = new Map<string, Shown["kind"]>();
+  readonly #changed = new Map<string, LiveObject["kind"]>();
   readonly #events = new EventEmitter();
   readonly #ended = new AbortController();
 

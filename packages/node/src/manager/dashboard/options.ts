@@ -3,7 +3,7 @@ import type { EventsPort, MonitoringPort } from "@waggle/engine-api";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Logger } from "../../base/logger.ts";
 import type { DashboardSettings } from "../../base/settings.ts";
-import type { Entrance } from "./entrance.ts";
+import type { Authenticator } from "./authenticator.ts";
 
 /** What the dashboard reads from its manager. */
 export interface DashboardSource {
@@ -25,7 +25,7 @@ export type HandlerSettings = Pick<DashboardOptions, "nodeId" | "manager" | "log
 export interface HandlerOptions extends HandlerSettings {
   readonly port: number;
   /** Called once, before the first request. */
-  readonly entrance: () => Entrance;
+  readonly createAuthenticator: () => Authenticator;
   /** Called for each request with a valid token. */
   readonly onAuthorized?: (socket: Socket) => void;
 }

@@ -25,13 +25,13 @@ import {
 import { RESTART_WINDOW_MS, ROW_TEXT_LENGTH_MAX } from "./limits.ts";
 
 /** The objects that the page follows. */
-export type Shown = Node | Service | Stack | Task;
+export type LiveObject = Node | Service | Stack | Task;
 
 export function emptyRows(): Rows {
   return { nodes: [], services: [], tasks: [], stacks: [], deleted: [] };
 }
 
-export function addRow(rows: Rows, object: Shown, view: View): void {
+export function addRow(rows: Rows, object: LiveObject, view: View): void {
   if (object.kind === "node") rows.nodes.push(nodeRow(object));
   else if (object.kind === "service") rows.services.push(serviceRow(object, view));
   else if (object.kind === "stack") rows.stacks.push(stackRow(object));

@@ -2,7 +2,7 @@ import { type IncomingMessage, request as send, type ServerResponse } from "node
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { EngineApiError } from "@waggle/engine-api";
-import type { Visitor } from "./entrance.ts";
+import type { AuthenticatedClient } from "./authenticator.ts";
 
 /**
  * Connects pages to commands in tasks. The Engine API uses one connection for both directions, which a browser cannot do.
@@ -16,7 +16,11 @@ export class Terminals {
   >();
 
   /** Starts an exec and sends its output. When the page closes the response, the terminal is hung up. */
-  async start(execId: string, response: ServerResponse, { api, caller }: Visitor): Promise<void> {
+  async start(
+    execId: string,
+    response: ServerResponse,
+    { api, caller }: AuthenticatedClient,
+  ): Promise<void> {
     const sent = send({
       ...api,
       method: "POST",
@@ -50,7 +54,11 @@ export class Terminals {
   }
 
   /** Passes the body of the request to the command, if the same user has started it. @throws EngineApiError */
-  async write(execId: string, request: IncomingMessage, { caller }: Visitor): Promise<void> {
+  async write(
+    execId: string,
+    request: IncomingMessage,
+    { caller }: AuthenticatedClient,
+  ): Promise<void> {
     const { terminal, user } = this.#open.get(execId) ?? {};
     if (terminal === undefined || user !== caller?.name)
       throw new EngineApiError(404, "this terminal is closed");

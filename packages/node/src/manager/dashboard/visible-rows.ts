@@ -1,5 +1,5 @@
 // Commands and errors can contain secrets. As in the Engine API, users see them only in their own stacks.
-import { hasStack, publicError, withoutCause } from "@waggle/engine-api/internal";
+import { canAccessStack, redactError, redactCause } from "@waggle/engine-api/internal";
 import { type Caller, executorFor, STACK_LABEL, type View } from "@waggle/swarm-state";
 import type { RevisionDetails, RevisionRow, Rows, ServiceRow, TaskRow } from "./protocol.ts";
 
@@ -22,12 +22,12 @@ export function visibleRows(rows: Rows, viewer: Viewer): Rows {
 }
 
 function visibleService(row: ServiceRow, { caller, view }: Viewer): ServiceRow {
-  if (hasStack(caller, row.stack)) return row;
+  if (canAccessStack(caller, row.stack)) return row;
   const image = view.get("service", row.id)?.spec.task.container.image ?? "";
   return {
     ...row,
     runs: executorFor(image) === "process" ? image : row.runs,
-    update: row.update && { ...row.update, message: withoutCause(row.update.message) },
+    update: row.update && { ...row.update, message: redactCause(row.update.message) },
   };
 }
 
@@ -35,7 +35,7 @@ export function visibleTask(row: TaskRow, { caller, view }: Viewer): TaskRow {
   // Only the scheduler writes the error of a task that has no node yet.
   if (row.error === undefined || row.state === "pending") return row;
   const stack = view.get("task", row.id)?.service.labels[STACK_LABEL];
-  return hasStack(caller, stack) ? row : { ...row, error: publicError(row.error) };
+  return canAccessStack(caller, stack) ? row : { ...row, error: redactError(row.error) };
 }
 
 /** Redacts a revision's changes, which contain variable names, label names, and setting values after a colon. */
@@ -44,7 +44,7 @@ export function visibleDetails(
   stackId: string,
   viewer: Viewer,
 ): RevisionDetails {
-  if (hasStack(viewer.caller, viewer.view.get("stack", stackId)?.name)) return row;
+  if (canAccessStack(viewer.caller, viewer.view.get("stack", stackId)?.name)) return row;
   const changes = row.changes?.map((change) => {
     const details = change.details.map((text) =>
       text.replace(/^(variable|label) .*/s, "$1s").replace(/: .*/s, ""),
@@ -60,6 +60,6 @@ function visibleRevision<T extends RevisionRow>(
   { caller, view }: Viewer,
 ): T {
   const { failure } = row;
-  if (failure === undefined || hasStack(caller, view.get("stack", stackId)?.name)) return row;
-  return { ...row, failure: { ...failure, message: withoutCause(failure.message) } };
+  if (failure === undefined || canAccessStack(caller, view.get("stack", stackId)?.name)) return row;
+  return { ...row, failure: { ...failure, message: redactCause(failure.message) } };
 }

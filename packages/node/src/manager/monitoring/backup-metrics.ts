@@ -1,11 +1,16 @@
 import { isBackupLate } from "@waggle/swarm-manager/internal";
 import { type Cluster, clusterOf, type SwarmStore } from "@waggle/swarm-state";
-import { type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
+import {
+  type MetricFamily,
+  gauge,
+  type MetricSample,
+  seconds,
+} from "../../base/metrics-registry.ts";
 
 /** Metrics of the swarm's record of its backups. */
-export function backupMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
+export function backupMetrics(store: Pick<SwarmStore, "view">, now: () => number): MetricFamily[] {
   const ofCluster = (read: (cluster: Cluster) => number | undefined) =>
-    function* (): Generator<Sample> {
+    function* (): Generator<MetricSample> {
       const cluster = clusterOf(store.view());
       const value = cluster && read(cluster);
       if (value !== undefined) yield { labels: {}, value };

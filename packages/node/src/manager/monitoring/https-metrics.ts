@@ -1,6 +1,6 @@
 import { describeCertificate, ownCertificateOf } from "@waggle/swarm-manager/internal";
 import { routesOf, type SwarmStore, type View } from "@waggle/swarm-state";
-import { type Family, gauge, type Sample } from "../../base/registry.ts";
+import { type MetricFamily, gauge, type MetricSample } from "../../base/metrics-registry.ts";
 
 interface Validity {
   readonly notBeforeMs: number;
@@ -17,9 +17,9 @@ interface Served {
 }
 
 /** Metrics of the certificates that routes use. */
-export function httpsMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
-  const each = (read: (served: Served) => Sample | undefined) =>
-    function* (): Generator<Sample> {
+export function httpsMetrics(store: Pick<SwarmStore, "view">, now: () => number): MetricFamily[] {
+  const each = (read: (served: Served) => MetricSample | undefined) =>
+    function* (): Generator<MetricSample> {
       for (const served of allServed(store.view(), now())) {
         const sample = read(served);
         if (sample !== undefined) yield sample;

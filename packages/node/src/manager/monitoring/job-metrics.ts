@@ -1,10 +1,15 @@
 import type { Schedule, SwarmStore } from "@waggle/swarm-state";
-import { type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
+import {
+  type MetricFamily,
+  gauge,
+  type MetricSample,
+  seconds,
+} from "../../base/metrics-registry.ts";
 
 /** Metrics of scheduled jobs. Their label is `service`, since Prometheus sets `job`. */
-export function jobMetrics(store: Pick<SwarmStore, "view">): Family[] {
+export function jobMetrics(store: Pick<SwarmStore, "view">): MetricFamily[] {
   const perJob = (read: (schedule: Schedule) => number | undefined) =>
-    function* (): Generator<Sample> {
+    function* (): Generator<MetricSample> {
       for (const mode of ["replicated-job", "global-job"])
         for (const { spec, schedule } of [...store.view().listBy("service", "mode", mode)]) {
           const value = schedule && read(schedule);

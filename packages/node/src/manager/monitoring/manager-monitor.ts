@@ -9,7 +9,7 @@ import type { RaftNode } from "@waggle/raft";
 import type { Manager, PeerDirectory, PlannerRun } from "@waggle/swarm-manager";
 import type { SwarmStore } from "@waggle/swarm-state";
 import type { Platform } from "../../base/platform.ts";
-import { type Family, gauge, type Registry } from "../../base/registry.ts";
+import { type MetricFamily, gauge, type MetricsRegistry } from "../../base/metrics-registry.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import type { RpcConnection } from "../../peer/rpc/client.ts";
 import { gossipReport, nodeName } from "./gossip-report.ts";
@@ -22,7 +22,7 @@ import { storeMetrics, swarmMetrics } from "./state-metrics.ts";
 function raftGroupMetrics(
   raft: Pick<RaftNode, "status">,
   nodeIdOf: (raftId: number) => string,
-): Family[] {
+): MetricFamily[] {
   const core = () => raft.status().core;
   return [
     gauge("raft_term", "Current term", () => core().term),
@@ -62,7 +62,7 @@ export interface ManagerMonitorOptions {
 /** The events, metrics and reports of a running manager. */
 export interface ManagerMonitor extends MonitoringPort {
   readonly events: EventsPort;
-  readonly metrics: readonly Family[];
+  readonly metrics: readonly MetricFamily[];
   /** This manager's own report, which other managers ask for. */
   raftReport(): RaftJson;
   close(): void;
@@ -71,7 +71,7 @@ export interface ManagerMonitor extends MonitoringPort {
 /** A monitor before the start of the manager. */
 export interface PreparedMonitor {
   /** For the Raft node. */
-  readonly raftMetrics: Registry;
+  readonly raftMetrics: MetricsRegistry;
   readonly onPlannerRun: (run: PlannerRun) => void;
   start(raft: RaftNode, manager: Pick<Manager, "sessions" | "failingWork">): ManagerMonitor;
 }

@@ -1,5 +1,10 @@
 import type { PlannerRun } from "@waggle/swarm-manager";
-import { counter, type Family, Histogram, type Sample } from "../../base/registry.ts";
+import {
+  counter,
+  type MetricFamily,
+  Histogram,
+  type MetricSample,
+} from "../../base/metrics-registry.ts";
 
 /** A run above 50 ms delays heartbeats and requests. */
 const RUN_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5];
@@ -11,7 +16,7 @@ export class PlannerMetrics {
     { readonly seconds: Histogram; changes: number; failures: number }
   >();
 
-  readonly families: readonly Family[] = [
+  readonly families: readonly MetricFamily[] = [
     {
       name: "planner_run_seconds",
       help: "Time that a planner needs for one plan, without writing it",
@@ -39,7 +44,7 @@ export class PlannerMetrics {
     if (hasFailed) totals.failures += 1;
   }
 
-  #read(total: "changes" | "failures"): Sample[] {
+  #read(total: "changes" | "failures"): MetricSample[] {
     return Array.from(this.#planners, ([planner, totals]) => ({
       labels: { planner },
       value: totals[total],

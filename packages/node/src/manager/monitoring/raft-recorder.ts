@@ -2,7 +2,7 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { RaftJson, SeriesJson } from "@waggle/engine-api";
 import type { RaftNode, SnapshotDiagnostics } from "@waggle/raft";
 import type { SwarmStore } from "@waggle/swarm-state";
-import { Registry } from "../../base/registry.ts";
+import { MetricsRegistry } from "../../base/metrics-registry.ts";
 import { LATENCY_POINTS, LATENCY_STEP_MS, LEADER_HISTORY_MAX } from "../limits.ts";
 
 interface Point {
@@ -58,7 +58,7 @@ export class RaftRecorder {
   #snapshotIndex = 0;
 
   /** For the Raft node. */
-  readonly metrics = new Registry({
+  readonly metrics = new MetricsRegistry({
     raft_proposal_commit_seconds: (seconds) => this.#commit.add(seconds * 1_000, this.#now()),
     raft_apply_seconds: (seconds) => this.#apply.add(seconds * 1_000, this.#now()),
     raft_sync_seconds: (seconds) => this.#sync.add(seconds * 1_000, this.#now()),

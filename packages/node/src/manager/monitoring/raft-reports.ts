@@ -7,7 +7,7 @@ import { clientOf, RemoteError, RpcClient, type RpcConnection } from "../../peer
 import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** The report of a manager, or why there is none. */
-export interface RaftAnswer {
+export interface RaftReportResult {
   readonly Raft: RaftJson | null;
   readonly Error: string;
 }
@@ -24,7 +24,7 @@ export class RaftReports {
   }
 
   /** Never rejects. */
-  async ask(raftId: number): Promise<RaftAnswer> {
+  async ask(raftId: number): Promise<RaftReportResult> {
     const client =
       this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);
     this.#clients.set(raftId, client);

@@ -1,12 +1,17 @@
 import type { StandbyStatus } from "@waggle/swarm-manager";
 import { standbyOf } from "@waggle/swarm-manager/internal";
 import { hostnameOf, type SwarmStore } from "@waggle/swarm-state";
-import { type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
+import {
+  type MetricFamily,
+  gauge,
+  type MetricSample,
+  seconds,
+} from "../../base/metrics-registry.ts";
 
 /** Metrics of the standby copies of volumes. */
-export function standbyMetrics(store: Pick<SwarmStore, "view">, now: () => number): Family[] {
+export function standbyMetrics(store: Pick<SwarmStore, "view">, now: () => number): MetricFamily[] {
   const perVolume = (read: (status: StandbyStatus) => number | undefined, withNode = false) =>
-    function* (): Generator<Sample> {
+    function* (): Generator<MetricSample> {
       for (const volume of [...store.view().listBy("volume", "state", "standby")]) {
         const status = standbyOf(store.view(), volume, now());
         const value = status && read(status);

@@ -7,7 +7,14 @@ import {
   type SwarmStore,
 } from "@waggle/swarm-state";
 import { conditionsOf, mayComplete } from "@waggle/swarm-state/internal";
-import { byLabel, counter, type Family, gauge, type Sample, seconds } from "../../base/registry.ts";
+import {
+  byLabel,
+  counter,
+  type MetricFamily,
+  gauge,
+  type MetricSample,
+  seconds,
+} from "../../base/metrics-registry.ts";
 import { httpsMetrics } from "./https-metrics.ts";
 import { jobMetrics } from "./job-metrics.ts";
 import { backupMetrics } from "./backup-metrics.ts";
@@ -19,7 +26,7 @@ type Store = Pick<SwarmStore, "view" | "subscribe">;
 const KINDS: readonly ObjectKind[] = ["node", "service", "task", "network", "secret", "config"];
 
 /** Metrics of this manager's copy of the state. */
-export function storeMetrics(store: Store): Family[] {
+export function storeMetrics(store: Store): MetricFamily[] {
   let changes = 0;
   store.subscribe((event) => void (changes += event.changes.length));
   return [
@@ -38,7 +45,11 @@ export function storeMetrics(store: Store): Family[] {
 }
 
 /** Metrics of the whole swarm. They have values only on the leader, so that each is scraped once. */
-export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => number): Family[] {
+export function swarmMetrics(
+  store: Store,
+  isLeader: () => boolean,
+  now: () => number,
+): MetricFamily[] {
   return [
     ...serviceMetrics(store),
     ...jobMetrics(store),
@@ -52,7 +63,7 @@ export function swarmMetrics(store: Store, isLeader: () => boolean, now: () => n
   }));
 }
 
-function serviceMetrics(store: Store): Family[] {
+function serviceMetrics(store: Store): MetricFamily[] {
   const tasks = countTasks(store);
   function* each(): Generator<readonly [Service, Readonly<ServiceCounts>]> {
     // A copy, because the state can change during a scrape.
@@ -64,7 +75,7 @@ function serviceMetrics(store: Store): Family[] {
   const perService = (
     read: (service: Service, counts: Readonly<ServiceCounts>) => number | undefined,
   ) =>
-    function* (): Generator<Sample> {
+    function* (): Generator<MetricSample> {
       for (const [service, counts] of each()) {
         const value = read(service, counts);
         if (value !== undefined) yield { labels: { service: service.spec.name }, value };
@@ -113,8 +124,8 @@ function desiredReplicas(
   return mode.type === "global" ? wanted : undefined;
 }
 
-function nodeMetrics(store: Store): Family[] {
-  const sampleOf = (node: Node): Sample => ({
+function nodeMetrics(store: Store): MetricFamily[] {
+  const sampleOf = (node: Node): MetricSample => ({
     labels: {
       node_id: node.id,
       hostname: hostnameOf(node),

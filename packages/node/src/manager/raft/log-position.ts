@@ -2,7 +2,7 @@ import type { RaftNode } from "@waggle/raft";
 import type { KnownManager, ManagerChannels } from "@waggle/swarm-manager";
 import { type Clock, timeoutSignal } from "../../base/clock.ts";
 import { clientOf } from "../../peer/rpc/client.ts";
-import { LOG_POSITION_ANSWER_MS } from "../limits.ts";
+import { LOG_POSITION_TIMEOUT_MS } from "../limits.ts";
 import { RAFT_CALLS } from "../manager-calls.ts";
 
 /** The position of the last entry in a manager's Raft log. */
@@ -29,7 +29,7 @@ export async function findLaterLog(
   channels: Pick<ManagerChannels, "call">,
   clock: Clock,
 ): Promise<KnownManager | undefined> {
-  const signal = timeoutSignal(clock, LOG_POSITION_ANSWER_MS);
+  const signal = timeoutSignal(clock, LOG_POSITION_TIMEOUT_MS);
   const answers = await Promise.allSettled(
     others.map(async (manager) => {
       const calls = clientOf(RAFT_CALLS, (...call) =>

@@ -13,7 +13,7 @@ export interface ManagerDialerOptions {
 }
 
 /** A manager that has connected to this one. Its certificate proves the node id. */
-export interface Sender {
+export interface InboundManager {
   readonly raftId: number;
   readonly nodeId: string;
 }
@@ -25,14 +25,14 @@ export interface Sender {
  */
 export class ManagerDialer {
   readonly #options: ManagerDialerOptions;
-  readonly #senders = new Map<Connection, Sender>();
+  readonly #senders = new Map<Connection, InboundManager>();
 
   constructor(options: ManagerDialerOptions) {
     this.#options = options;
   }
 
   /** Stores the sender of a Raft connection until the connection closes. */
-  addSender(connection: Connection, sender: Sender): void {
+  addSender(connection: Connection, sender: InboundManager): void {
     this.#senders.set(connection, sender);
     void connection.closed.then(() => this.#senders.delete(connection));
   }

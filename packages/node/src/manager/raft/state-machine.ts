@@ -1,16 +1,16 @@
 import type { StateMachine } from "@waggle/raft";
 import type { SwarmStore } from "@waggle/swarm-state";
-import { type Clock, nextTurn } from "../../base/clock.ts";
+import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { TASK_BYTES_MIN } from "../limits.ts";
 
 /**
  * Makes the store the state machine of a Raft node.
- * @param turnMs - Returns for how long entries are applied before yielding to the event loop. Default: without a limit.
+ * @param sliceMs - Returns for how long entries are applied before yielding to the event loop. Default: without a limit.
  */
 export function createStoreStateMachine(
   store: SwarmStore,
   clock: Clock,
-  turnMs: () => number = () => Infinity,
+  sliceMs: () => number = () => Infinity,
 ): StateMachine {
   // Counts across calls, because Raft makes several in one event-loop iteration.
   let spentMs = 0;
@@ -26,8 +26,8 @@ export function createStoreStateMachine(
   return {
     apply: async (entries) => {
       for (const { index, data } of entries) {
-        if (spentMs >= turnMs()) {
-          await nextTurn(clock);
+        if (spentMs >= sliceMs()) {
+          await yieldToEventLoop(clock);
           spentMs = 0;
         }
         const startedMs = clock.awake();

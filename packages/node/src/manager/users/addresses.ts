@@ -7,7 +7,7 @@ import type { UserSettings } from "../../base/settings.ts";
 import { resolveListenAddress } from "../../peer/network/typed-address.ts";
 
 /** What decides the addresses of a manager's ports for users. */
-export interface Machine {
+export interface UserPortContext {
   readonly settings: UserSettings;
   readonly identity: Pick<Identity, "listenAddress" | "advertiseAddress">;
   readonly hostname: string;
@@ -15,8 +15,8 @@ export interface Machine {
 }
 
 /** @param typed - The value of `option`. @throws NodeError `invalid-argument` */
-export async function listenAddressOf(
-  { identity, host }: Machine,
+export async function resolveUserListenAddress(
+  { identity, host }: UserPortContext,
   typed: string,
   option: string,
   defaultPort: number,
@@ -27,14 +27,17 @@ export async function listenAddressOf(
 }
 
 /** Where users reach a port that listens at this address. */
-export function publicAddressOf({ settings, identity }: Machine, { host, port }: Address): Address {
+export function publicAddressOf(
+  { settings, identity }: UserPortContext,
+  { host, port }: Address,
+): Address {
   const isAsNode = isUnspecified(host) || host === parseAddress(identity.listenAddress).host;
   const own = isAsNode ? parseAddress(identity.advertiseAddress).host : host;
   return { host: settings.publicNames?.[0] ?? own, port };
 }
 
 /** The names in the ports' certificate. The docker command line and browsers need the one that they dialled. */
-export function certifiedNames(machine: Machine, listening: readonly Address[]): string[] {
+export function certifiedNames(machine: UserPortContext, listening: readonly Address[]): string[] {
   const names = [
     ...(machine.settings.publicNames ?? []),
     ...listening.map((address) => publicAddressOf(machine, address).host),

@@ -10,7 +10,7 @@ import { invitedUser, userWithKey } from "@waggle/swarm-state/internal";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import { UNAUTHENTICATED_HEADER_BYTES_MAX } from "./limits.ts";
-import { type Sessions, type SessionSource, UNKNOWN_KEY } from "./sessions.ts";
+import { type UserSessions, type SessionSource, UNKNOWN_KEY } from "./sessions.ts";
 import type { TlsService } from "./tls-port.ts";
 
 export interface ApiServiceOptions {
@@ -18,7 +18,7 @@ export interface ApiServiceOptions {
   readonly manager: Pick<SessionSource, "store"> & {
     readonly control: Pick<UserWrites, "acceptInvitation">;
   };
-  readonly sessions: Sessions;
+  readonly sessions: UserSessions;
   readonly logger: Logger;
 }
 

@@ -32,7 +32,7 @@ const NO_QUORUM =
  * Looks up the user of each request, and closes what a user has open when the user loses a right. A manager without a quorum may
  * have missed a removal, so it serves no user.
  */
-export class Sessions {
+export class UserSessions {
   readonly #manager: SessionSource;
   readonly #clock: Pick<Clock, "setTimer">;
   readonly #open = new Set<Session>();

@@ -4,7 +4,7 @@ import { createServer as createTlsServer, type TlsOptions, type TLSSocket } from
 import type { CertifiedKey } from "@waggle/swarm-identity";
 import type { Address } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
-import { type Admission, Gate } from "./gate.ts";
+import { type PendingConnection, HandshakeLimiter } from "./handshake-limiter.ts";
 import { KEEP_ALIVE_MS } from "./limits.ts";
 
 /** What is served on a port. */
@@ -42,9 +42,12 @@ export async function openTlsPort(
   tcp.on("error", () => undefined);
   const { port } = tcp.address() as AddressInfo;
   const service = createService(port);
-  const gate = new Gate(clock);
+  const gate = new HandshakeLimiter(clock);
   /** By {@link endsOf}, because Node does not expose the TCP socket of a TLS socket. */
-  const open = new Map<string, { readonly socket: Socket; readonly admission: Admission }>();
+  const open = new Map<
+    string,
+    { readonly socket: Socket; readonly admission: PendingConnection }
+  >();
   const tls = createTlsServer(service.tls, (socket) => {
     const admission = open.get(endsOf(socket))?.admission;
     socket.on("error", () => socket.destroy());

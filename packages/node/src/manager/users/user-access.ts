@@ -14,10 +14,10 @@ import { createHttpsDashboard } from "../dashboard/https.ts";
 import { USER_TOKEN_MS } from "../dashboard/limits.ts";
 import { userTokenOf } from "../dashboard/token.ts";
 import type { RunningManager } from "../manager.ts";
-import { type Machine, managersOf, userAddresses } from "./addresses.ts";
+import { type UserPortContext, managersOf, userAddresses } from "./addresses.ts";
 import { createApiService, hashSecret } from "./api-service.ts";
 import { INVITATION_ADDRESSES_MAX, PORTS_WAIT_MS } from "./limits.ts";
-import { Sessions, type SessionSource } from "./sessions.ts";
+import { UserSessions, type SessionSource } from "./sessions.ts";
 import { UserPorts, type WantedPort } from "./user-ports.ts";
 
 const POLL_MS = 25;
@@ -53,7 +53,7 @@ function haveAllReported(view: View): boolean {
 export interface UserAccessOptions {
   readonly context: NodeContext;
   readonly settings: UserSettings;
-  readonly identity: Machine["identity"] & { readonly nodeId: string };
+  readonly identity: UserPortContext["identity"] & { readonly nodeId: string };
   readonly manager: RunningManager;
   /** Called when the result of {@link UserAccess.report} has changed. */
   readonly onChanged: () => void;
@@ -71,7 +71,7 @@ export function startUserAccess(options: UserAccessOptions): UserAccess {
   const { dashboard, logger } = context;
   const { clock, network: host } = context.platform;
   const { store } = manager;
-  const sessions = new Sessions(manager, clock);
+  const sessions = new UserSessions(manager, clock);
   const api = createEngineApi(context.enginePorts());
   const wanted: WantedPort[] = [
     {

@@ -5,7 +5,12 @@ import { type Address, formatAddress } from "@waggle/transport";
 import { type Clock, queueClock } from "../../base/clock.ts";
 import type { Conditions } from "../../base/conditions.ts";
 import { messageOf } from "../../base/errors.ts";
-import { certifiedNames, listenAddressOf, type Machine, publicAddressOf } from "./addresses.ts";
+import {
+  certifiedNames,
+  resolveUserListenAddress,
+  type UserPortContext,
+  publicAddressOf,
+} from "./addresses.ts";
 import { PORT_CERTIFICATE_MS, PORT_CHECK_INTERVAL_MS } from "./limits.ts";
 import { openTlsPort, type TlsPort, type TlsService } from "./tls-port.ts";
 
@@ -23,7 +28,7 @@ export interface WantedPort {
 
 export interface UserPortsOptions {
   readonly wanted: readonly WantedPort[];
-  readonly machine: Machine;
+  readonly machine: UserPortContext;
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly clock: Clock;
   readonly conditions: Pick<Conditions, "set">;
@@ -103,7 +108,7 @@ export class UserPorts {
     for (const { name, option, typed, defaultPort, createService } of wanted) {
       try {
         if (!this.#open.has(name)) {
-          const address = await listenAddressOf(machine, typed, option, defaultPort);
+          const address = await resolveUserListenAddress(machine, typed, option, defaultPort);
           this.#open.set(name, await openTlsPort(address, createService, clock));
         }
         this.#certify(authority);

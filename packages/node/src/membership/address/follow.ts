@@ -10,12 +10,12 @@ import {
 } from "../../peer/network/address-record.ts";
 
 /** The address that the node may take in place of its lost one. Few nodes ever need this code. */
-export async function findSuccessor(
+export async function findReplacementAddress(
   context: NodeContext,
   lost: AddressRecord,
 ): Promise<string | undefined> {
-  const { successorOf } = await context.platform.load(import("./successor.ts"));
-  return successorOf(lost, context, context.platform.network);
+  const { replacementAddressOf } = await context.platform.load(import("./replacement.ts"));
+  return replacementAddressOf(lost, context, context.platform.network);
 }
 
 /** Stores and returns the identity at the machine's new address. Returns the given one if the node stays where it is. */
@@ -23,7 +23,7 @@ export async function followAddress(context: NodeContext, identity: Identity): P
   const { dataDirectory, platform, logger } = context;
   const record = await readAddressRecord(platform.disk, dataDirectory);
   if (record === undefined || !isLost(record, identity, platform.network)) return identity;
-  const [from, to] = [record.address, await findSuccessor(context, record)];
+  const [from, to] = [record.address, await findReplacementAddress(context, record)];
   if (to === undefined) return identity;
   const move = (address: string): string => {
     const { host, port } = parseAddress(address);

@@ -14,9 +14,9 @@ import {
 import { assertCanListen } from "../../peer/network/cannot-listen.ts";
 import type { MemberAddresses } from "../../peer/network/member-addresses.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
-import { askWhereSeen } from "../../protocols/holder/where-seen.ts";
+import { queryObservedAddress } from "../../protocols/holder/observed-address.ts";
 import { ADDRESS_CHECK_MS, NAT_CHECK_MS } from "../limits.ts";
-import { findSuccessor } from "./follow.ts";
+import { findReplacementAddress } from "./follow.ts";
 import { describeLostAddress, describeUnreached } from "./problems.ts";
 
 export interface AddressWatchOptions {
@@ -78,7 +78,7 @@ export class AddressWatch {
   /** Moves to the replacement address. Two checks must agree, because an administrator may still be changing the interface. */
   async #follow(lost: AddressRecord): Promise<void> {
     const before = this.#successor;
-    const host = (this.#successor = await findSuccessor(this.#context, lost));
+    const host = (this.#successor = await findReplacementAddress(this.#context, lost));
     if (host === undefined || host !== before) return;
     // The member must not stop unless it can start again, which takes the port and the disk.
     const listen = parseAddress(this.#options.addresses.listenAddress);
@@ -95,7 +95,7 @@ export class AddressWatch {
     const own = addresses.advertiseAddress;
     if (!isBehindNat(parseAddress(own).host, machine)) return undefined;
     if (clock.awake() >= this.#seen.dueMs) {
-      const host = await askWhereSeen(network, own, peers(), signal);
+      const host = await queryObservedAddress(network, own, peers(), signal);
       this.#seen = { host, dueMs: clock.awake() + NAT_CHECK_MS };
     }
     return this.#seen.host && describeUnreached(addresses, this.#seen.host);

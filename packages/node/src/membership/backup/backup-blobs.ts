@@ -26,7 +26,7 @@ export async function* blobParts(
 }
 
 /** Splits a stream of parts into sections, which empty parts delimit. */
-export class Sections {
+export class SectionReader {
   /** Whether there is another section, once the one before was read to its end. */
   hasNext = false;
   readonly #parts: AsyncIterator<Buffer, void>;
@@ -51,7 +51,7 @@ export class Sections {
  * @throws NodeError; the files that it has added are removed then.
  */
 export async function restoreBlobs(
-  sections: Sections,
+  sections: SectionReader,
   view: View,
   files: BlobFiles | undefined,
 ): Promise<number> {

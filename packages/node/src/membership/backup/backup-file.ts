@@ -1,7 +1,7 @@
 import { createHash, hkdfSync, randomBytes } from "node:crypto";
 import * as z from "zod";
 import { decrypt, encrypt, NONCE_BYTES } from "../../base/cipher.ts";
-import { type Clock, nextTurn } from "../../base/clock.ts";
+import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { damaged, readFrames, writeFrames } from "./frames.ts";
 
@@ -14,7 +14,7 @@ const KEY_BYTES = 32;
 const [SEALED, PLAIN] = [0, 1];
 
 /** A part to encrypt or, only in version 2, to store as it is. */
-export type Part = Uint8Array | { readonly plain: Uint8Array };
+export type BackupPart = Uint8Array | { readonly plain: Uint8Array };
 
 const headerSchema = z.object({
   createdAtMs: z.number(),
@@ -34,7 +34,7 @@ export type BackupHeader = z.output<typeof headerSchema>;
 export function sealBackup(
   header: Omit<BackupHeader, "salt">,
   key: string,
-  parts: AsyncIterable<Part>,
+  parts: AsyncIterable<BackupPart>,
   clock?: Clock,
 ): AsyncIterable<Uint8Array> {
   const salt = randomBytes(KEY_BYTES).toString("base64");
@@ -52,7 +52,7 @@ export function sealBackup(
         plain?.update(part.plain);
         yield Buffer.concat([Buffer.of(PLAIN), part.plain]);
       }
-      if (clock !== undefined) await nextTurn(clock);
+      if (clock !== undefined) await yieldToEventLoop(clock);
     }
   }
   return writeFrames(frames(), plain === undefined ? 1 : 2);

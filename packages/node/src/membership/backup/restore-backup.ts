@@ -11,7 +11,7 @@ import * as z from "zod";
 import { NodeError } from "../../base/errors.ts";
 import { writeIdentity } from "../../base/identity/identity-file.ts";
 import { createLogKey, type Identity, identitySchema } from "../../base/identity/identity.ts";
-import { parseUnlockKey } from "../../base/identity/lock.ts";
+import { parseUnlockKey } from "../../base/identity/autolock.ts";
 import { FORMER_RAFT_IDS_MAX } from "../../base/limits.ts";
 import type { Platform } from "../../base/platform.ts";
 import { JOIN_TIMEOUT_MS } from "../../protocols/limits.ts";
@@ -27,7 +27,7 @@ import { BlobFiles } from "../../manager/artifacts/blob-files.ts";
 import { BLOB_FOLDER, deleteMemberData, logFolderOf, undoOnFailure } from "../../member-files.ts";
 import { RESTORED_CHECK_MS } from "../limits.ts";
 import { type Member, startMember } from "../member.ts";
-import { restoreBlobs, Sections } from "./backup-blobs.ts";
+import { restoreBlobs, SectionReader } from "./backup-blobs.ts";
 import { openBackup } from "./backup-file.ts";
 import { damaged } from "./frames.ts";
 
@@ -116,7 +116,7 @@ async function load(
     }
     const { identity, ...last } = originSchema.parse(JSON.parse(first.toString()));
     const state = createDetachedState(platform);
-    const sections = new Sections(parts);
+    const sections = new SectionReader(parts);
     await state.store.restore(last.index, sections.next());
     const saved = await restoreBlobs(sections, state.store.view(), blobs);
     const { createdAtMs } = header;

@@ -12,7 +12,7 @@ import type { Address } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
 import type { Logger } from "../../base/logger.ts";
 import type { Platform } from "../../base/platform.ts";
-import { type Family, Registry } from "../../base/registry.ts";
+import { type MetricFamily, MetricsRegistry } from "../../base/metrics-registry.ts";
 import type { NodeNetwork } from "../network/node-network.ts";
 import { PROTOCOLS } from "../network/protocols.ts";
 import { firstAddress, followName } from "./advertised-address.ts";
@@ -133,7 +133,7 @@ export interface GossipNetwork extends GossipPort {
   subscribeMembers(listener: (event: MemberEvent) => void): () => void;
   /** Announces new meta, unless this node has left the gossip. */
   setMeta(meta: Uint8Array): void;
-  readonly metrics: readonly Family[];
+  readonly metrics: readonly MetricFamily[];
   /** This node's health score, and the number of members in each state. */
   summary(): { readonly health: number; readonly members: Readonly<Record<MemberState, number>> };
   /** The load of this node and of all others that respond. */
@@ -156,7 +156,7 @@ export async function startGossip(options: GossipNetworkOptions): Promise<Gossip
   const { clock } = platform;
   const addresses = { advertise: options.advertise, listening: network.address, platform };
   const first = await firstAddress(addresses, logger);
-  const metrics = new Registry();
+  const metrics = new MetricsRegistry();
   const driver = createSwimDriver({
     name: nodeId,
     address: first,

@@ -6,10 +6,10 @@ import type { Clock } from "../../base/clock.ts";
 import type { MachineLoad } from "../../base/platform.ts";
 import { decodeJson } from "../json.ts";
 import {
-  LOAD_ANSWER_MS,
+  LOAD_QUERY_TIMEOUT_MS,
   LOAD_CACHE_MS,
   LOAD_CACHE_MS_PER_NODE,
-  LOAD_QUESTIONS_AT_ONCE,
+  LOAD_QUERY_BATCH_SIZE,
 } from "../limits.ts";
 
 type Driver = Pick<SwimDriver, "name" | "members" | "sendTo" | "subscribeMessages" | "status">;
@@ -69,13 +69,13 @@ export class LoadExchange {
     this.#answers = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
     for (const [at, { name }] of others.entries()) {
       // Simultaneous responses would overflow the socket's buffer, and gossip would lose the responses to its probes.
-      if (at > 0 && at % LOAD_QUESTIONS_AT_ONCE === 0) await sleep(this.#clock, PAUSE_MS);
+      if (at > 0 && at % LOAD_QUERY_BATCH_SIZE === 0) await sleep(this.#clock, PAUSE_MS);
       this.#awaited.add(name);
       this.#send(name, { type: "get-load", from });
     }
     for (
       let waitedMs = 0;
-      this.#awaited.size > 0 && waitedMs < LOAD_ANSWER_MS;
+      this.#awaited.size > 0 && waitedMs < LOAD_QUERY_TIMEOUT_MS;
       waitedMs += PAUSE_MS
     )
       await sleep(this.#clock, PAUSE_MS);

@@ -18,7 +18,7 @@ import {
 } from "./typed-address.ts";
 
 /** An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent there. */
-const FAR_AWAY = "192.0.2.1";
+const DEFAULT_ROUTE_PROBE = "192.0.2.1";
 /** The docker command sends this if its user gives no `--listen-addr`. */
 const DOCKER_LISTEN_DEFAULT = "0.0.0.0:2377";
 
@@ -86,7 +86,10 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
   if (request.advertiseAddress === "") {
     if (named !== undefined && !isUnspecified(named.host))
       return { listen: named, advertise: { ...named, port: 0 } };
-    const outside = await outsideAddress(request.remote ?? (named ? undefined : FAR_AWAY), host);
+    const outside = await outsideAddress(
+      request.remote ?? (named ? undefined : DEFAULT_ROUTE_PROBE),
+      host,
+    );
     return { listen: named ?? allAddresses(outside), advertise: { host: outside, port: 0 } };
   }
   const text = request.advertiseAddress;
@@ -207,7 +210,7 @@ export function isOwn(address: string, host: Pick<Host, "addresses">): boolean {
 }
 
 /** The address of this machine at which packets for the advertised address arrive, and from which replies leave. */
-export async function localAddressOf(addresses: MemberAddresses, host: Host): Promise<string> {
+export async function resolveLocalAddress(addresses: MemberAddresses, host: Host): Promise<string> {
   const advertised = parseAddress(addresses.advertiseAddress).host;
   if (!isBehindNat(advertised, host)) return advertised;
   const listening = parseAddress(addresses.listenAddress).host;

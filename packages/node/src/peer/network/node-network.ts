@@ -232,8 +232,8 @@ export class NodeNetwork {
       const isByManager =
         listener.kind === "manager" && codeOf(error) === "refused" && reason !== "not-served";
       // If this node does not accept the listener, its own root or its clock may be the cause.
-      const isDoubtful = reason === "untrusted" || reason === "expired";
-      const counts = isByManager || (isDoubtful && protocol === PROTOCOLS.session.name);
+      const mayBeLocalFault = reason === "untrusted" || reason === "expired";
+      const counts = isByManager || (mayBeLocalFault && protocol === PROTOCOLS.session.name);
       if (counts && reason !== undefined && credentials === this.#identity.credentials)
         this.#refusalHandler?.(reason);
       throw error;

@@ -11,7 +11,7 @@ import { createSealedTransport, type SealedTransport } from "@waggle/transport/s
 import { type AuthorizePeer, type TlsConnection } from "@waggle/transport/tls";
 import { NodeError } from "../../base/errors.ts";
 import type { NetworkPort } from "../../base/platform.ts";
-import { INCOMING_CONNECTIONS_MAX, STRANGER_FRAME_BYTES_MAX } from "../limits.ts";
+import { INCOMING_CONNECTIONS_MAX, UNAUTHENTICATED_FRAME_BYTES_MAX } from "../limits.ts";
 import { cannotListen } from "./cannot-listen.ts";
 import { sealedKeysOf } from "./shared-keys.ts";
 
@@ -63,7 +63,7 @@ export class NodePort {
   listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
     const { authorize, onTls, onSealed } = this.#receivers;
     return this.#inTurn(async () => {
-      const frameBytesMax = STRANGER_FRAME_BYTES_MAX;
+      const frameBytesMax = UNAUTHENTICATED_FRAME_BYTES_MAX;
       if (!this.#acceptsTls)
         await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
       this.#acceptsTls = true;

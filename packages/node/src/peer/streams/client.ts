@@ -1,9 +1,9 @@
-import { fromSentError, onAbort } from "@waggle/swarm-state/internal";
+import { deserializeError, onAbort } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import { Channel, type ChannelErrors } from "./channel.ts";
 import { OpenCall } from "./open-call.ts";
 import type {
-  AnswerOf,
+  ResponseOf,
   NamesThatReceive,
   RequestOf,
   StreamProtocol,
@@ -43,7 +43,7 @@ export class StreamClient<T extends StreamTable> {
   async ask<Name extends Exclude<keyof T, NamesThatReceive<T, "bytes" | "conversation">>>(
     request: { readonly type: Name } & RequestOf<T, Name>,
     ...streams: StreamsArgument<T[Name]>
-  ): Promise<AnswerOf<T[Name]>> {
+  ): Promise<ResponseOf<T[Name]>> {
     const [given = {}] = streams as [Streams?];
     return completeCall(await this.open<Name>(request), given);
   }
@@ -64,7 +64,7 @@ export class StreamClient<T extends StreamTable> {
   /** Sends the request, and leaves the rest to the caller. A `conversation` begins in this way. */
   async open<Name extends keyof T>(
     request: { readonly type: Name } & RequestOf<T, Name>,
-  ): Promise<OpenCall<AnswerOf<T[Name]>>> {
+  ): Promise<OpenCall<ResponseOf<T[Name]>>> {
     const { calls, format } = this.#protocol;
     const { dial, signal, errors, server } = this.#options;
     const name: Name = request.type;
@@ -75,7 +75,7 @@ export class StreamClient<T extends StreamTable> {
     return new OpenCall(channel, {
       format,
       answerSchema: calls[name]?.answer,
-      toError: (sent) => fromSentError(sent, server),
+      toError: (sent) => deserializeError(sent, server),
     });
   }
 }

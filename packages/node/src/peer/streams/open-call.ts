@@ -1,15 +1,15 @@
 import type { TaskAccessError } from "@waggle/swarm-state";
-import type { SentError } from "@waggle/swarm-state/internal";
+import type { SerializedError } from "@waggle/swarm-state/internal";
 import * as z from "zod";
 import type { Channel } from "./channel.ts";
-import type { AnswerFormat } from "./table.ts";
+import type { ResponseFormat } from "./table.ts";
 
 export interface OpenCallOptions {
-  readonly format: AnswerFormat;
+  readonly format: ResponseFormat;
   /** `undefined` if the response has no fields. */
   readonly answerSchema: z.ZodType<object> | undefined;
   /** Converts an error that the server has sent. */
-  readonly toError: (sent: SentError) => TaskAccessError;
+  readonly toError: (sent: SerializedError) => TaskAccessError;
 }
 
 const anyMessage = z.unknown();

@@ -1,10 +1,10 @@
-import { type SentError, toSentError } from "@waggle/swarm-state/internal";
+import { type SerializedError, serializeError } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import * as z from "zod";
 import type { Clock } from "../../base/clock.ts";
 import { STREAM_PROGRESS_MS, STREAM_TIMEOUT_MS } from "../limits.ts";
 import { Channel } from "./channel.ts";
-import type { AnswerOf, RequestOf, StreamCall, StreamProtocol } from "./table.ts";
+import type { ResponseOf, RequestOf, StreamCall, StreamProtocol } from "./table.ts";
 import type { StreamsOf, StreamTable } from "./table.ts";
 
 /** The handler of a download returns the data. The handler of a conversation gets the channel. */
@@ -15,7 +15,7 @@ type Handler<Call, Request> = Call extends { readonly receives: "bytes" }
       streams: Call extends { readonly receives: "conversation" }
         ? { readonly channel: Channel }
         : StreamsOf<Call>,
-    ) => Promise<AnswerOf<Call, unknown>>;
+    ) => Promise<ResponseOf<Call, unknown>>;
 
 /** One handler for each call of a table. */
 export type StreamHandlers<T extends StreamTable> = {
@@ -39,7 +39,7 @@ export async function serveStream<T extends StreamTable>(
   connection: Connection,
   { calls, format }: StreamProtocol<T>,
   { clock, accept }: StreamServerOptions<T>,
-): Promise<SentError | undefined> {
+): Promise<SerializedError | undefined> {
   const channel = new Channel(connection);
   const finish = (lastMessage: object): void => {
     channel.endData();
@@ -57,7 +57,7 @@ export async function serveStream<T extends StreamTable>(
     finish(format.encodeAnswer(await awaitAnswer(channel, call, result)));
     return undefined;
   } catch (error) {
-    const sentError = toSentError(error);
+    const sentError = serializeError(error);
     finish(format.encodeError(sentError));
     return sentError;
   }

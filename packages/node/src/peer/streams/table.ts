@@ -1,4 +1,4 @@
-import type { SentError } from "@waggle/swarm-state/internal";
+import type { SerializedError } from "@waggle/swarm-state/internal";
 import type * as z from "zod";
 
 /*
@@ -32,16 +32,16 @@ export interface StreamCall {
 export type StreamTable = Readonly<Record<string, StreamCall>>;
 
 /** How a call's last message distinguishes a response from an error. Each released protocol must keep its format. */
-export interface AnswerFormat {
+export interface ResponseFormat {
   readonly encodeAnswer: (answer: object) => object;
-  readonly encodeError: (error: SentError) => object;
+  readonly encodeError: (error: SerializedError) => object;
   /** Gives the error in a message, or `undefined` if the message is not an error. */
-  readonly errorSchema: z.ZodType<SentError | undefined>;
+  readonly errorSchema: z.ZodType<SerializedError | undefined>;
 }
 
 export interface StreamProtocol<T extends StreamTable> {
   readonly calls: T;
-  readonly format: AnswerFormat;
+  readonly format: ResponseFormat;
 }
 
 /** The request of the call `Name`, or else of any call of the table. */
@@ -50,7 +50,7 @@ export type RequestOf<T extends StreamTable, Name extends keyof T = keyof T> = {
 }[Name];
 
 /** The response type of a call, or `Otherwise` if the response has no fields. */
-export type AnswerOf<Call, Otherwise = undefined> = Call extends {
+export type ResponseOf<Call, Otherwise = undefined> = Call extends {
   readonly answer: z.ZodType<infer Answer>;
 }
   ? Answer

@@ -1,7 +1,7 @@
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { askAnyManager, reachManagers } from "../../peer/rpc/ask-managers.ts";
+import { callAnyManager, reachManagers } from "../../peer/rpc/call-managers.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
@@ -20,7 +20,7 @@ export interface ManagerStoreOptions {
 }
 
 /** Errors after which another manager may succeed. */
-const PASSING = new Set(["no-leader", "unavailable", "unknown-outcome"]);
+const RETRYABLE_CODES = new Set(["no-leader", "unavailable", "unknown-outcome"]);
 
 /** This node's attachments, as the managers store them. */
 export function createManagerStore(options: ManagerStoreOptions): AttachmentStore {
@@ -50,9 +50,9 @@ async function callAny(
   const options = { signal, timeoutMs: ATTACH_CALL_TIMEOUT_MS };
   const senders = reachManagers(network, managers(), PROTOCOLS.attach.name, options);
   const isFinal = (error: unknown): boolean =>
-    error instanceof RemoteError && !PASSING.has(error.code);
+    error instanceof RemoteError && !RETRYABLE_CODES.has(error.code);
   try {
-    return await askAnyManager(senders, (send) => send(method, params), undefined, isFinal);
+    return await callAnyManager(senders, (send) => send(method, params), undefined, isFinal);
   } catch (error) {
     if (isFinal(error)) throw ControlError.fromJSON(error);
     throw new NodeError(

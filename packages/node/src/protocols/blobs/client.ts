@@ -1,5 +1,5 @@
-import { blockIn } from "@waggle/client/internal/packing";
-import { collected } from "@waggle/swarm-agent/internal";
+import { decodeBlock } from "@waggle/client/internal/packing";
+import { withPeriodicGc } from "@waggle/swarm-agent/internal";
 import type { BlobReference, ManagerPeer } from "@waggle/swarm-state";
 import { parseAddress } from "@waggle/transport";
 import { NodeError } from "../../base/errors.ts";
@@ -11,7 +11,7 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { BLOB_SILENCE_MS } from "./limits.ts";
 import {
   answerSchema,
-  type BlobHolder,
+  type BlobReplica,
   type BlobRequest,
   encode,
   type StoredDelta,
@@ -24,7 +24,7 @@ export interface BlobDialer {
 }
 
 /** The blobs of a manager on another node. */
-export interface RemoteHolder extends BlobHolder {
+export interface RemoteBlobReplica extends BlobReplica {
   /** Resolves when it has these blobs on its disk. It fetches them from the manager `from`. */
   copy(
     blobs: readonly BlobReference[],
@@ -34,7 +34,7 @@ export interface RemoteHolder extends BlobHolder {
   ): Promise<void>;
 }
 
-export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHolder {
+export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteBlobReplica {
   const call = async (request: BlobRequest, signal: AbortSignal): Promise<void> =>
     (await ask(dialer, manager, request, signal)).close();
   return {
@@ -45,7 +45,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
       async function* chunks(): AsyncGenerator<Uint8Array> {
         try {
           for (let at = offset; at < size;) {
-            const chunk = isPacked === true ? blockIn(await next()) : await next();
+            const chunk = isPacked === true ? decodeBlock(await next()) : await next();
             at += chunk.length;
             yield chunk;
           }
@@ -53,7 +53,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteHo
           close();
         }
       }
-      return { size, chunks: collected(chunks()) };
+      return { size, chunks: withPeriodicGc(chunks()) };
     },
     verify: (blob, signal) => call({ type: "verify", ...blob }, signal),
     copy: (blobs, from, signal, delta) => call({ type: "copy", from, blobs, delta }, signal),

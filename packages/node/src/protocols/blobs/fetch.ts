@@ -7,16 +7,16 @@ import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Random } from "../../base/platform.ts";
 import { type BlobDialer, remoteHolder } from "./client.ts";
 import { BLOB_ROUND_PAUSE_MS, BLOB_ROUNDS_MAX } from "./limits.ts";
-import type { BlobHolder, WantedBlob } from "./messages.ts";
+import type { BlobReplica, WantedBlob } from "./messages.ts";
 
 export interface FetchOptions {
   /** The replicas to try, in order. */
-  readonly holders: readonly BlobHolder[];
+  readonly holders: readonly BlobReplica[];
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Skips the check of the digest, because the reader does it. */
   readonly readerChecks?: boolean;
-  readonly onFailed?: (holder: BlobHolder) => void;
+  readonly onFailed?: (holder: BlobReplica) => void;
 }
 
 /**
@@ -29,11 +29,11 @@ export async function* fetchBlob(
   { holders, clock, signal, onFailed, readerChecks = false }: FetchOptions,
 ): AsyncGenerator<Uint8Array, void> {
   const hash = readerChecks ? undefined : createHash("sha256");
-  const senders = new Set<BlobHolder>();
+  const senders = new Set<BlobReplica>();
   const reasons = new Map<string, string>();
   let offset = 0;
   /** Returns the last chunk. */
-  async function* continueWith(holder: BlobHolder): AsyncGenerator<Uint8Array, Uint8Array> {
+  async function* continueWith(holder: BlobReplica): AsyncGenerator<Uint8Array, Uint8Array> {
     const { size, chunks } = await holder.read(blob, offset, signal);
     senders.add(holder);
     for await (const chunk of chunks) {
@@ -80,7 +80,7 @@ export interface ArtifactSourceOptions extends BlobDialer {
   readonly nodeId: string;
   readonly managers: () => readonly ManagerPeer[];
   /** The blobs of this node, while it is a manager. */
-  readonly ownBlobs: () => BlobHolder | undefined;
+  readonly ownBlobs: () => BlobReplica | undefined;
   readonly random: Pick<Random, "next">;
 }
 
@@ -88,7 +88,7 @@ export interface ArtifactSourceOptions extends BlobDialer {
 export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSource {
   const { clock } = options.network;
   const failed = new Set<string>();
-  const holders = (): BlobHolder[] => {
+  const holders = (): BlobReplica[] => {
     const others = options.managers().filter(({ nodeId }) => nodeId !== options.nodeId);
     if (others.every(({ nodeId }) => failed.has(nodeId))) failed.clear();
     const remote = others
@@ -98,7 +98,7 @@ export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSo
     const own = options.ownBlobs();
     return own === undefined ? remote : [own, ...remote];
   };
-  const onFailed = ({ nodeId }: BlobHolder): void => void failed.add(nodeId);
+  const onFailed = ({ nodeId }: BlobReplica): void => void failed.add(nodeId);
   return {
     openBlob: (artifact, digest, signal, reading) =>
       Promise.resolve(

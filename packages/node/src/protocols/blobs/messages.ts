@@ -53,7 +53,7 @@ export interface OpenBlob {
 }
 
 /** The blobs of one manager, on this node or another. */
-export interface BlobHolder {
+export interface BlobReplica {
   readonly nodeId: string;
   read(blob: WantedBlob, offset: number, signal: AbortSignal): Promise<OpenBlob>;
   verify(blob: WantedBlob, signal: AbortSignal): Promise<void>;

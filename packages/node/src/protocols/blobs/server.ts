@@ -1,4 +1,4 @@
-import { compressForLink, type Compressing } from "@waggle/client/internal/packing";
+import { compressForLink, type CompressionOptions } from "@waggle/client/internal/packing";
 import { isKeyOfNode, isStandbyImage } from "@waggle/swarm-manager/internal";
 import { findArtifact, hasEnded } from "@waggle/swarm-state";
 import type { BlobReference, SwarmStore, Task, View } from "@waggle/swarm-state";
@@ -16,7 +16,7 @@ import {
   BLOB_REQUESTS_PER_WORKER_MAX,
 } from "./limits.ts";
 import {
-  type BlobHolder,
+  type BlobReplica,
   type BlobRequest,
   encode,
   requestSchema,
@@ -25,7 +25,7 @@ import {
 
 export interface BlobServerOptions {
   readonly store: Pick<SwarmStore, "view">;
-  readonly own: BlobHolder;
+  readonly own: BlobReplica;
   /** Fetches blobs from the manager with this id. */
   readonly copy: (
     blobs: readonly BlobReference[],
@@ -44,7 +44,7 @@ export function createBlobServer(options: BlobServerOptions): ConnectionHandler 
   const { clock, load } = options.platform;
   // The Raft log needs the other threads.
   const inTurn = oneAtATime();
-  const compressing: Compressing = {
+  const compressing: CompressionOptions = {
     qualities: QUALITIES,
     now: () => clock.monotonic(),
     run: (work) => inTurn(() => load(work())),
@@ -73,7 +73,7 @@ async function serve(
   connection: Connection,
   worker: Peer | undefined,
   { store, own, copy, platform: { clock } }: BlobServerOptions,
-  compressing: Compressing,
+  compressing: CompressionOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void connection.closed.then(() => ended.abort());

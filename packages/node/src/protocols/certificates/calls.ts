@@ -5,7 +5,7 @@ import { grantSchema, knownManagersSchema } from "../../base/identity/identity.t
 import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { reachManagers } from "../../peer/rpc/ask-managers.ts";
+import { reachManagers } from "../../peer/rpc/call-managers.ts";
 import { clientOf } from "../../peer/rpc/client.ts";
 
 const request = z.string().max(REQUEST_LENGTH_MAX);

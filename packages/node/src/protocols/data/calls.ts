@@ -1,6 +1,11 @@
 import type { Agent } from "@waggle/swarm-agent";
 import type { DiskMeter } from "@waggle/swarm-agent/internal";
-import { type DataAccess, type DiskReport, type Node, TaskAccessError } from "@waggle/swarm-state";
+import {
+  type NodeDataAccess,
+  type DiskReport,
+  type Node,
+  TaskAccessError,
+} from "@waggle/swarm-state";
 import { isVolumeName } from "@waggle/swarm-state/internal";
 import { createServer } from "@waggle/swarm-state/calls";
 import * as z from "zod";
@@ -12,14 +17,14 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { DATA_ANSWER_MS, DISK_REPORT_MS } from "../limits.ts";
+import { DATA_RESPONSE_TIMEOUT_MS, DISK_REPORT_MS } from "../limits.ts";
 
 /** The largest timestamp that `Date` supports. */
 const DATE_MS_MAX = 8.64e15;
 
 const name = z.string().refine(isVolumeName);
 const amount = z.number().nonnegative();
-const room = z.object({
+const diskSpaceSchema = z.object({
   totalBytes: amount,
   freeBytes: amount,
   totalInodes: amount,
@@ -54,7 +59,7 @@ const DATA_CALLS = {
         .array(
           z.object({
             mountPoint: z.string(),
-            room: room.optional(),
+            room: diskSpaceSchema.optional(),
             isReadOnly: z.boolean().optional(),
           }),
         )
@@ -72,7 +77,7 @@ export function serveData(
   logger: Logger,
   meter: Pick<DiskMeter, "report">,
 ): void {
-  const open = async (): Promise<DataAccess> => {
+  const open = async (): Promise<NodeDataAccess> => {
     const data = await agent.dataAccess?.({ signal: new AbortController().signal });
     if (data === undefined) throw new TaskAccessError("unavailable", "it has no Docker Engine");
     return data;
@@ -91,7 +96,7 @@ export function serveData(
     NodeError,
   );
   network.serve(PROTOCOLS.data.name, (connection) =>
-    serveRpcFor(connection, network.clock, DATA_ANSWER_MS, server),
+    serveRpcFor(connection, network.clock, DATA_RESPONSE_TIMEOUT_MS, server),
   );
 }
 
@@ -100,9 +105,12 @@ export function connectData(
   network: Pick<NodeNetwork, "dial" | "clock">,
   node: Node,
   signal: AbortSignal,
-): DataAccess {
+): NodeDataAccess {
   const dial = () => dialNode(network, node, PROTOCOLS.data.name, { signal });
-  const send = overNewConnection(dial, network.clock, { signal, timeoutMs: DATA_ANSWER_MS });
+  const send = overNewConnection(dial, network.clock, {
+    signal,
+    timeoutMs: DATA_RESPONSE_TIMEOUT_MS,
+  });
   const client = clientOf(DATA_CALLS, send);
   return {
     measure: async (place) => (await client.measure({ place }).catch(rethrow)).facts,
@@ -113,7 +121,7 @@ export function connectData(
 }
 
 /** Fetches a node's disks and their usage. @throws TaskAccessError */
-export function askForDisks(
+export function fetchDiskReport(
   network: Pick<NodeNetwork, "dial" | "clock">,
   node: Node,
 ): Promise<DiskReport> {

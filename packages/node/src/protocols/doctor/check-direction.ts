@@ -25,7 +25,7 @@ export interface Direction {
 }
 
 /** The result of one check. Without `problem`, it passed. */
-interface Outcome {
+interface CheckResult {
   readonly check: string;
   readonly what: string;
   readonly problem?: Required<Pick<Finding, "message" | "fix">> | undefined;
@@ -63,9 +63,9 @@ function haveOverlay({ from, to }: Direction): boolean {
   return [from, to].every(({ facts }) => facts.noOverlay === undefined);
 }
 
-function checkTcp(direction: Direction): Promise<Outcome[]> {
+function checkTcp(direction: Direction): Promise<CheckResult[]> {
   const { from, to } = direction;
-  const check = async (name: string, purpose: string, port: number): Promise<Outcome> => {
+  const check = async (name: string, purpose: string, port: number): Promise<CheckResult> => {
     const failure = await from.calls.connect({ host: to.address.host, port });
     const message = `TCP port ${port} (${purpose}) is blocked: ${failure}`;
     const problem =
@@ -96,7 +96,7 @@ function probesOf({ to }: Direction, port: number, receiver: "node" | "host"): P
   return { inside, outside: { ...inside, receiver: "tunnel" } };
 }
 
-async function checkUdp(direction: Direction): Promise<Outcome[]> {
+async function checkUdp(direction: Direction): Promise<CheckResult[]> {
   const { from, to, vxlanPort, encryptsAll } = direction;
   const gossip = probesOf(direction, to.address.port, "node");
   if (!haveOverlay(direction))
@@ -162,7 +162,7 @@ function judgePort(
   check: keyof typeof UDP_PURPOSES,
   { inside, outside }: PortProbes,
   arrived: Arrived,
-): Outcome {
+): CheckResult {
   const { from, to } = direction;
   const { port } = inside;
   const nameOf = ({ name, address }: CheckedNode): string => `${name} (${address.host})`;
@@ -176,7 +176,7 @@ function judgePort(
 }
 
 /** VXLAN inside of WireGuard passes the node's own firewall too. */
-function blockedInside({ to, vxlanPort }: Direction): Outcome {
+function blockedInside({ to, vxlanPort }: Direction): CheckResult {
   const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
   const problem = {
     message,
@@ -185,7 +185,7 @@ function blockedInside({ to, vxlanPort }: Direction): Outcome {
   return { check: "vxlan-port", what: `UDP ${vxlanPort}`, problem };
 }
 
-function otherSource({ from }: Direction): Outcome {
+function otherSource({ from }: Direction): CheckResult {
   const problem = {
     message: `packets of ${from.name} do not come from its advertised address ${from.address.host}, so networks without encryption drop them`,
     fix: `swarm-node update --encrypt-networks, or start ${from.name} with the --advertise-addr from which its packets come`,
@@ -205,7 +205,11 @@ function packetSizes({ from, to }: Direction): number[] {
   return [largest, ...COMMON_MTUS.filter((size) => size < largest)];
 }
 
-function judgeSizes({ from }: Direction, sizes: readonly Datagram[], arrived: Arrived): Outcome {
+function judgeSizes(
+  { from }: Direction,
+  sizes: readonly Datagram[],
+  arrived: Arrived,
+): CheckResult {
   const needed = sizes[0]?.bytes;
   const fitting = sizes.find((size) => arrived.has(size))?.bytes ?? 576;
   const command = `ip link set ${from.facts.device ?? "DEVICE"} mtu ${fitting}`;
@@ -220,7 +224,7 @@ function judgeTunnel(
   { from, to, vxlanPort }: Direction,
   { name: network, encrypted }: NetworkSpec,
   hasArrived: boolean,
-): Outcome {
+): CheckResult {
   // A rule for the addresses of nodes does not cover the inside of WireGuard.
   const opening = encrypted === true ? openTunnels(to, vxlanPort) : undefined;
   const problem = {

@@ -8,12 +8,12 @@ import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import type { Finding } from "../../base/finding.ts";
-import { type FixedNode, openPort } from "./fixes.ts";
+import { type FixTarget, openPort } from "./fixes.ts";
 import { DOCTOR_CALLS, type Facts } from "./messages.ts";
 import { tryConnect } from "./try-connect.ts";
 
 /** A node that takes part in a check, as the manager sees it. */
-export interface CheckedNode extends FixedNode {
+export interface CheckedNode extends FixTarget {
   readonly node: Node;
   readonly address: Address;
   readonly facts: Facts;

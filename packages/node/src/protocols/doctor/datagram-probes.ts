@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import type { Datagrams } from "./messages.ts";
-import { type Count, countPackets, type PacketCounters } from "./packet-counters.ts";
+import { type CounterRule, countPackets, type PacketCounters } from "./packet-counters.ts";
 
 /** A probe begins with eight zeros, which are no valid header of VXLAN or WireGuard. Then follow its token and index. */
 const TOKEN_AT = 8;
@@ -51,7 +51,7 @@ export async function expectDatagrams(
   const field = (at: number, bits: number): string => `@th,${(UDP_HEADER_BYTES + at) * 8},${bits}`;
   const inKernel = [...datagrams.entries()].filter(([, { receiver }]) => receiver !== "node");
   const counters = await countPackets(
-    inKernel.map(([index, { port, receiver, source }]): Count => ({
+    inKernel.map(([index, { port, receiver, source }]): CounterRule => ({
       hook: receiver === "host" ? "input" : "prerouting",
       match: `${sourceMatch(source)}udp dport ${port} ${field(TOKEN_AT, 32)} ${token} ${field(INDEX_AT, 16)} ${index}`,
     })),

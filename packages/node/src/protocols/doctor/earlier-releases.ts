@@ -2,10 +2,10 @@
 import type { MissingPart } from "@waggle/host-network";
 
 /** Infers the missing prerequisite of a node of an earlier release, which reports it only as an error message. */
-export function missingPartOfEarlierNode(sentence: string): MissingPart | undefined {
-  const [, debianPackage] = /: install ([a-z\d-]+)\.$/.exec(sentence) ?? [];
+export function missingPartOfEarlierNode(message: string): MissingPart | undefined {
+  const [, debianPackage] = /: install ([a-z\d-]+)\.$/.exec(message) ?? [];
   if (debianPackage !== undefined) return { kind: "package", name: debianPackage };
-  const [, kernelModule] = /its module (\w+)/.exec(sentence) ?? [];
+  const [, kernelModule] = /its module (\w+)/.exec(message) ?? [];
   if (kernelModule !== undefined) return { kind: "kernel-module", name: kernelModule };
-  return sentence.includes("requires root") ? { kind: "root" } : undefined;
+  return message.includes("requires root") ? { kind: "root" } : undefined;
 }

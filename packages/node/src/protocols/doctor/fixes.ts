@@ -3,14 +3,14 @@ import type { MissingPart } from "@waggle/host-network";
 import type { Firewall } from "./messages.ts";
 
 /** The properties of a node that a suggested fix depends on. */
-export interface FixedNode {
+export interface FixTarget {
   readonly name: string;
   /** `undefined` if it is unknown. */
   readonly firewall: Firewall | undefined;
 }
 
 /** Traffic that a firewall must accept, in the syntax of each program. */
-interface Opening {
+interface FirewallRule {
   readonly hook: "input" | "forward";
   /** Set if the traffic has only this version of IP. */
   readonly family?: "ip" | "ip6" | undefined;
@@ -29,7 +29,7 @@ export const OPEN_FIREWALLS = "swarm-node machine add USER@HOST --open-ports";
 /** The bridges of all overlay networks are trusted. The table `waggle` still isolates them. */
 const TRUST_BRIDGES = "--zone=trusted --add-interface=wgl-+";
 
-const FORWARDING: Opening = {
+const FORWARDING: FirewallRule = {
   hook: "forward",
   ufw: "ufw route allow in on wgl-+ && ufw route allow out on wgl-+",
   firewalld: TRUST_BRIDGES,
@@ -38,7 +38,7 @@ const FORWARDING: Opening = {
 };
 
 /** Queries are translated to a port of 127.0.0.1 before a firewall sees them. */
-const DNS: Opening = {
+const DNS: FirewallRule = {
   hook: "input",
   ufw: "ufw allow in on wgl-+ to 127.0.0.1",
   firewalld: TRUST_BRIDGES,
@@ -48,14 +48,14 @@ const DNS: Opening = {
 
 /** How to let packets reach a port of a node. With the IP address `source`, it is opened for no other. */
 export function openPort(
-  node: FixedNode,
+  node: FixTarget,
   protocol: "tcp" | "udp",
   port: number,
   source = "",
 ): string {
   const family = isIP(source);
   const ip = family === 6 ? "ip6" : "ip";
-  const opening: Opening = {
+  const opening: FirewallRule = {
     hook: "input",
     family: family === 0 ? undefined : ip,
     ufw:
@@ -76,7 +76,7 @@ export function openPort(
 }
 
 /** VXLAN inside of WireGuard. The port stays closed on all other devices. */
-function tunnelOpening(port: number): Opening {
+function tunnelOpening(port: number): FirewallRule {
   return {
     hook: "input",
     family: "ip6",
@@ -88,12 +88,12 @@ function tunnelOpening(port: number): Opening {
 }
 
 /** How to let VXLAN pass inside of WireGuard. `undefined` if no known rules of this node can block it. */
-export function openTunnels(node: FixedNode, port: number): string | undefined {
+export function openTunnels(node: FixTarget, port: number): string | undefined {
   return open(node, tunnelOpening(port));
 }
 
 /** The same for rules that the node cannot list, such as those of ip6tables-legacy. */
-export function openTunnelsWithIptables(node: FixedNode, port: number): string {
+export function openTunnelsWithIptables(node: FixTarget, port: number): string {
   return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelOpening(port)));
 }
 
@@ -102,16 +102,16 @@ export function openPath(from: string, to: string, protocol: "tcp" | "udp", port
   return `allow ${protocol.toUpperCase()} port ${port} from ${from} to ${to} in the firewalls between them, such as a security group`;
 }
 
-export function openForwarding(node: FixedNode): string {
+export function openForwarding(node: FixTarget): string {
   return open(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
 }
 
-export function openDns(node: FixedNode): string {
+export function openDns(node: FixTarget): string {
   return open(node, DNS) ?? `read the log of the node on ${node.name}`;
 }
 
 /** The command that gives the node what it lacks. */
-export function provide(node: FixedNode, missing: MissingPart | undefined): string | undefined {
+export function provide(node: FixTarget, missing: MissingPart | undefined): string | undefined {
   if (missing === undefined) return undefined;
   if (missing.kind === "package")
     return onNode(node, `apt-get install ${missing.name} && ${RESTART}`);
@@ -121,12 +121,12 @@ export function provide(node: FixedNode, missing: MissingPart | undefined): stri
   return onNode(node, "leave the swarm, start a node with `sudo swarm-node run`, and join again");
 }
 
-export function onNode({ name }: FixedNode, command: string): string {
+export function onNode({ name }: FixTarget, command: string): string {
   return `on ${name}: ${command}`;
 }
 
 /** The command that opens the firewall. `undefined` if none of this node's rules can be the cause. */
-function open(node: FixedNode, opening: Opening): string | undefined {
+function open(node: FixTarget, opening: FirewallRule): string | undefined {
   const { manager, chains = [] } = node.firewall ?? {};
   if (manager === "ufw") return onNode(node, opening.ufw);
   if (manager === "firewalld")
@@ -148,7 +148,12 @@ function open(node: FixedNode, opening: Opening): string | undefined {
   return commands.length === 0 ? undefined : onNode(node, commands.join(" && "));
 }
 
-function iptablesCommand(program: string, table: string, chain: string, opening: Opening): string {
+function iptablesCommand(
+  program: string,
+  table: string,
+  chain: string,
+  opening: FirewallRule,
+): string {
   const start = table === "filter" ? program : `${program} -t ${table}`;
   return opening.iptables.map((match) => `${start} -I ${chain} ${match} -j ACCEPT`).join(" && ");
 }

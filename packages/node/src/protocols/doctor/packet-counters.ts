@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { runProgram } from "./run-program.ts";
 
 /** A rule that counts probe packets. */
-export interface Count {
+export interface CounterRule {
   readonly hook: keyof typeof PRIORITIES;
   /** An nftables expression. */
   readonly match: string;
@@ -22,7 +22,7 @@ export interface PacketCounters {
  * Counts probes in a temporary nftables table, and drops them there. This also works for ports that the kernel or another
  * program has.
  */
-export async function countPackets(counts: readonly Count[]): Promise<PacketCounters> {
+export async function countPackets(counts: readonly CounterRule[]): Promise<PacketCounters> {
   if (counts.length === 0)
     return { read: () => Promise.resolve([]), remove: () => Promise.resolve() };
   const table = ["inet", `waggle_doctor_${randomBytes(4).toString("hex")}`];

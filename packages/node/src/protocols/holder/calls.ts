@@ -4,7 +4,7 @@ import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import * as z from "zod";
 import { codeOf } from "../../base/errors.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
-import { HOLDER_ANSWER_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
+import { HOLDER_RESPONSE_TIMEOUT_MS, HOLDER_ATTEMPTS_MAX } from "./limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection, RpcLostError } from "../../peer/rpc/client.ts";
@@ -84,7 +84,12 @@ export async function findHolder(
       runId: await identify(network, { nodeId, address }, claim, signal),
       isLate: signal.aborted && unwanted?.aborted !== true,
     });
-    const { runId, isLate } = await withDeadline(network.clock, HOLDER_ANSWER_MS, ask, unwanted);
+    const { runId, isLate } = await withDeadline(
+      network.clock,
+      HOLDER_RESPONSE_TIMEOUT_MS,
+      ask,
+      unwanted,
+    );
     if (runId !== undefined) return runId;
     if (!isLate || !isAliveThere() || attempt === HOLDER_ATTEMPTS_MAX) return undefined;
     gossip.probeNow(nodeId);

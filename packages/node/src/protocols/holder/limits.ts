@@ -1,5 +1,5 @@
 /** Timeout for a node to report which process owns its identity, and for a manager to accept a starting node's connection. */
-export const HOLDER_ANSWER_MS = 2_000;
+export const HOLDER_RESPONSE_TIMEOUT_MS = 2_000;
 
 /** How often a manager asks a node that does not respond in that time, while gossip sees it alive. */
 export const HOLDER_ATTEMPTS_MAX = 3;

@@ -9,7 +9,7 @@ import type { Peer } from "../../peer/network/peer.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
 import { findHolder, HOLDER_CALLS, type HolderSearch } from "./calls.ts";
-import { answerWhereSeen } from "./where-seen.ts";
+import { reportObservedAddress } from "./observed-address.ts";
 
 export interface HolderServerOptions extends HolderSearch {
   readonly nodeId: string;
@@ -48,7 +48,7 @@ export function serveHolder(options: HolderServerOptions): string {
       "where-seen": (address) =>
         peer === undefined
           ? null
-          : answerWhereSeen(network, { nodeId: peer.nodeId, host }, address),
+          : reportObservedAddress(network, { nodeId: peer.nodeId, host }, address),
       identify: (claim) => {
         const isTrusted = peer?.role === "manager" || peer?.nodeId === nodeId;
         // A manager may pass on this node's own request late. A copy on this machine also asks directly.

@@ -5,7 +5,7 @@ import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
 import { codeOf, messageOf, NodeError } from "../../base/errors.ts";
 import { fromBase64, toBase64 } from "../../base/identity/identity.ts";
-import { JOIN_CONVERSATIONS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
+import { CONCURRENT_JOINS_MAX, JOIN_TIMEOUT_MS } from "../limits.ts";
 import { nodeKeyOf } from "../../peer/network/shared-keys.ts";
 import { assertReachable, type ReachabilityOptions } from "./assert-reachable.ts";
 import {
@@ -42,7 +42,7 @@ export function createJoinServer(
     all.add(connection);
     strangers.add(connection);
     const [oldest = connection] = strangers;
-    if (all.size > JOIN_CONVERSATIONS_MAX) {
+    if (all.size > CONCURRENT_JOINS_MAX) {
       forget(oldest);
       oldest.destroy();
     }

@@ -2,10 +2,10 @@
 import type { LogFinding } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import * as z from "zod";
-import { type Clock, nextTurn } from "../../base/clock.ts";
+import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { NodeError } from "../../base/errors.ts";
 import { decodeJson } from "../../peer/json.ts";
-import { LOG_BATCH_BYTES, LOG_FRAME_BYTES_MAX, LOG_SEARCH_SIGN_MS } from "../limits.ts";
+import { LOG_BATCH_BYTES, LOG_FRAME_BYTES_MAX, LOG_SEARCH_KEEPALIVE_MS } from "../limits.ts";
 import { decodeLogMessage, encodeLogLines } from "./messages.ts";
 
 const findingSchema = z.union([
@@ -24,7 +24,7 @@ const findingSchema = z.union([
   z.object({ problem: z.string() }),
 ]);
 
-/** Encodes search results, yielding at least once per `LOG_SEARCH_SIGN_MS`. */
+/** Encodes search results, yielding at least once per `LOG_SEARCH_KEEPALIVE_MS`. */
 export async function* encodeFindings(
   findings: AsyncIterable<LogFinding>,
   clock: Clock,
@@ -42,7 +42,7 @@ export async function* encodeFindings(
   };
   try {
     for (let batch = collect(); ;) {
-      const hasMore = await orTimeout(clock, LOG_SEARCH_SIGN_MS, batch);
+      const hasMore = await orTimeout(clock, LOG_SEARCH_KEEPALIVE_MS, batch);
       const data = Buffer.from(`${text}\n`);
       text = "";
       yield data;
@@ -76,7 +76,7 @@ export async function* decodeFindings(
     }
     if (rest.length > 2 * LOG_FRAME_BYTES_MAX)
       throw new NodeError("protocol", "it sent a line that is too long");
-    await nextTurn(clock);
+    await yieldToEventLoop(clock);
   }
 }
 

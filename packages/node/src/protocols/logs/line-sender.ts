@@ -1,7 +1,7 @@
 import type { LogLine } from "@waggle/swarm-state";
 import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
-import { type Clock, nextTurn } from "../../base/clock.ts";
+import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
 import { encodeLogLine, encodeLogLines, listedLineBytes } from "./messages.ts";
 
@@ -54,7 +54,7 @@ export class BatchSender implements LineSender {
   async #sendAll(): Promise<void> {
     try {
       while (this.#lines.length > 0) {
-        if (this.#bytes < LOG_BATCH_BYTES) await nextTurn(this.#clock);
+        if (this.#bytes < LOG_BATCH_BYTES) await yieldToEventLoop(this.#clock);
         while (this.#inFlight >= this.#inFlightMax()) await this.#acknowledged.promise;
         const lines = this.#lines;
         this.#lines = [];

@@ -10,7 +10,7 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { StreamClient } from "../../peer/streams/client.ts";
 import { serveStream, type StreamHandlers } from "../../peer/streams/server.ts";
 import { LOG_PRUNE_MS_MAX, LOG_SEARCH_DIAL_MS, LOG_SEARCH_SILENCE_MS } from "../limits.ts";
-import { VOLUME_ANSWERS } from "../volumes/format.ts";
+import { VOLUME_RESPONSE_FORMAT } from "../volumes/format.ts";
 import { decodeFindings, encodeFindings } from "./findings.ts";
 
 const texts = z.array(z.string()).readonly();
@@ -34,7 +34,7 @@ const CALLS = {
   prune: { request: z.looseObject({}), answer: z.object({ bytes: z.number() }) },
 } as const;
 
-const PROTOCOL = { calls: CALLS, format: VOLUME_ANSWERS };
+const PROTOCOL = { calls: CALLS, format: VOLUME_RESPONSE_FORMAT };
 
 /** Serves one call of a manager. Never rejects. */
 export async function serveLogSearch(

@@ -62,8 +62,8 @@ async function stream(connection: Connection, source: TaskLogSource, clock: Cloc
     const options = { signal: abort.signal, ...(wantsBacklog ? { onBacklog } : {}) };
     for await (const line of source(request, options)) {
       const isUnderstood = line.attributes === undefined || request.attributes === true;
-      const room = sender.send(isUnderstood ? line : { ...line, attributes: undefined });
-      if (room !== undefined) await room;
+      const backpressure = sender.send(isUnderstood ? line : { ...line, attributes: undefined });
+      if (backpressure !== undefined) await backpressure;
     }
     await sender.flush();
     await connection.close();

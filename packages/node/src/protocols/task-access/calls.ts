@@ -1,6 +1,6 @@
 import type { ExecCommand, PathStat } from "@waggle/swarm-state";
 import * as z from "zod";
-import type { AnswerFormat, RequestOf, StreamTable } from "../../peer/streams/table.ts";
+import type { ResponseFormat, RequestOf, StreamTable } from "../../peer/streams/table.ts";
 import { terminalSize } from "./terminal.ts";
 
 const taskId = z.string().regex(/^[0-9a-z]{25}$/);
@@ -69,7 +69,7 @@ const failure = z.object({
 const otherMessage = z.object({ type: z.enum(["started", "done"]) }).transform(() => undefined);
 
 /** The `type` of the last message is `done` or `failed`. */
-export const ACCESS_ANSWERS: AnswerFormat = {
+export const ACCESS_RESPONSE_FORMAT: ResponseFormat = {
   encodeAnswer: (answer) => ({ type: "done", ...answer }),
   encodeError: (error) => ({ type: "failed", ...error }),
   errorSchema: z.union([failure, otherMessage]),

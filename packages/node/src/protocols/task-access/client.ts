@@ -2,7 +2,7 @@ import { type ExecOutput, type TaskAccess, TaskAccessError } from "@waggle/swarm
 import type { Connection } from "@waggle/transport";
 import type { ChannelErrors } from "../../peer/streams/channel.ts";
 import { StreamClient } from "../../peer/streams/client.ts";
-import { ACCESS_ANSWERS, ACCESS_CALLS, type AccessRequest } from "./calls.ts";
+import { ACCESS_RESPONSE_FORMAT, ACCESS_CALLS, type AccessRequest } from "./calls.ts";
 import { joinTerminal } from "./terminal.ts";
 
 export interface RemoteAccessOptions {
@@ -26,7 +26,7 @@ const errors: ChannelErrors = {
 
 /** Runs commands and copies files on the node of a task, with a connection for each call. */
 export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions): TaskAccess {
-  const protocol = { calls: ACCESS_CALLS, format: ACCESS_ANSWERS };
+  const protocol = { calls: ACCESS_CALLS, format: ACCESS_RESPONSE_FORMAT };
   const node = new StreamClient(protocol, { dial, signal, errors });
   return {
     exec: async (command, input) => {

@@ -5,7 +5,7 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/logger.ts";
 import { serveStream, type StreamHandlers } from "../../peer/streams/server.ts";
 import { ACCESS_REQUESTS_MAX } from "../limits.ts";
-import { ACCESS_ANSWERS, ACCESS_CALLS, type AccessRequest } from "./calls.ts";
+import { ACCESS_RESPONSE_FORMAT, ACCESS_CALLS, type AccessRequest } from "./calls.ts";
 import { serveTerminal } from "./terminal.ts";
 
 export interface AccessServerOptions {
@@ -22,7 +22,7 @@ export type AccessServer = (connection: Connection, managerId: string | undefine
 /** Serves exec and cp for this node's tasks, up to `ACCESS_REQUESTS_MAX` at the same time. */
 export function createAccessServer(options: AccessServerOptions): AccessServer {
   const { clock, logger } = options;
-  const protocol = { calls: ACCESS_CALLS, format: ACCESS_ANSWERS };
+  const protocol = { calls: ACCESS_CALLS, format: ACCESS_RESPONSE_FORMAT };
   let openRequests = 0;
   return async (connection, managerId) => {
     const accept = (request: AccessRequest, signal: AbortSignal) => {

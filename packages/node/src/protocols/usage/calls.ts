@@ -11,7 +11,7 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import { clientOf, overNewConnection } from "../../peer/rpc/client.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { USAGE_ANSWER_MS, USAGE_DIAL_GAP_MS } from "../limits.ts";
+import { USAGE_RESPONSE_TIMEOUT_MS, USAGE_DIAL_GAP_MS } from "../limits.ts";
 
 const amount = z.number().nonnegative();
 const point = z.object({ cpu: amount, memoryBytes: amount }).nullable();
@@ -63,7 +63,7 @@ export function serveUsage(
   };
   const server = createServer(USAGE_CALLS, { measure, countRequests }, NodeError);
   network.serve(PROTOCOLS.usage.name, (connection) =>
-    serveRpcFor(connection, network.clock, USAGE_ANSWER_MS, server),
+    serveRpcFor(connection, network.clock, USAGE_RESPONSE_TIMEOUT_MS, server),
   );
 }
 
@@ -78,11 +78,11 @@ export function createUsageClient(clock: Clock): UsageClient {
   let nextDialMs = 0;
   const connect = async (network: Dialer, node: Node) => {
     const waitMs = Math.max(0, nextDialMs - clock.awake());
-    if (waitMs > USAGE_ANSWER_MS)
+    if (waitMs > USAGE_RESPONSE_TIMEOUT_MS)
       throw new NodeError("unavailable", "this manager has too many measurements to make");
     nextDialMs = clock.awake() + waitMs + USAGE_DIAL_GAP_MS;
     await sleep(clock, waitMs);
-    const signal = timeoutSignal(clock, USAGE_ANSWER_MS);
+    const signal = timeoutSignal(clock, USAGE_RESPONSE_TIMEOUT_MS);
     const dial = () => dialNode(network, node, PROTOCOLS.usage.name, { signal });
     return clientOf(USAGE_CALLS, overNewConnection(dial, clock, { signal }));
   };

@@ -16,7 +16,7 @@ import type { StreamTable } from "../../peer/streams/table.ts";
 import { COPY_CALLS, remoteCopies } from "./copy-calls.ts";
 import { ENGINE_CALLS, remoteVolumes } from "./engine-calls.ts";
 import { FILE_CALLS, remoteFiles } from "./file-calls.ts";
-import { VOLUME_ANSWERS } from "./format.ts";
+import { VOLUME_RESPONSE_FORMAT } from "./format.ts";
 import { POINT_CALLS, remotePoints } from "./point-calls.ts";
 
 /** Reaches the volumes of a node from this manager, with a connection for each call. Aborting `signal` closes them. */
@@ -37,7 +37,10 @@ export function connectVolumes(
         throw unavailable(`cannot reach node ${hostname}: ${messageOf(cause)}`, cause);
       });
     const server = { id: node.id, hostname };
-    return new StreamClient({ calls, format: VOLUME_ANSWERS }, { dial, signal, errors, server });
+    return new StreamClient(
+      { calls, format: VOLUME_RESPONSE_FORMAT },
+      { dial, signal, errors, server },
+    );
   }
 
   const volumes = remoteVolumes(clientOf(PROTOCOLS.volumes.name, ENGINE_CALLS));

@@ -1,7 +1,7 @@
 // What the protocols for volumes have in common.
 import { isVolumeName } from "@waggle/swarm-state/internal";
 import * as z from "zod";
-import type { AnswerFormat } from "../../peer/streams/table.ts";
+import type { ResponseFormat } from "../../peer/streams/table.ts";
 
 export const name = z.string().refine(isVolumeName);
 export const objectId = z.string().regex(/^[0-9a-z]{25}$/);
@@ -34,7 +34,7 @@ const sentError = z.object({
 });
 
 /** The last message has the fields of the response, or else the field `error`. */
-export const VOLUME_ANSWERS: AnswerFormat = {
+export const VOLUME_RESPONSE_FORMAT: ResponseFormat = {
   encodeAnswer: (answer) => answer,
   encodeError: (error) => ({ error }),
   errorSchema: z.object({ error: sentError.optional() }).transform(({ error }) => error),

@@ -7,7 +7,7 @@ import type { StreamTable } from "../../peer/streams/table.ts";
 import { COPY_CALLS, copyHandlers } from "./copy-calls.ts";
 import { ENGINE_CALLS, engineHandlers } from "./engine-calls.ts";
 import { FILE_CALLS, fileHandlers } from "./file-calls.ts";
-import { VOLUME_ANSWERS } from "./format.ts";
+import { VOLUME_RESPONSE_FORMAT } from "./format.ts";
 import { POINT_CALLS, pointHandlers } from "./point-calls.ts";
 
 export interface VolumeServerOptions {
@@ -26,7 +26,7 @@ export async function serveVolume(
 ): Promise<void> {
   const { protocol, clock } = options;
   const serve = <T extends StreamTable>(calls: T, accept: Accept<T>) =>
-    serveStream(connection, { calls, format: VOLUME_ANSWERS }, { clock, accept });
+    serveStream(connection, { calls, format: VOLUME_RESPONSE_FORMAT }, { clock, accept });
   if (protocol === "volumes") await serve(ENGINE_CALLS, acceptEngineCall(options));
   else if (protocol === "volumeFiles") await serve(FILE_CALLS, acceptFileCall(options));
   else if (protocol === "volumeCopies") await serve(COPY_CALLS, acceptCopyCall(options));

@@ -22,12 +22,12 @@ import {
 } from "../limits.ts";
 import type { Logger } from "../../base/logger.ts";
 import { NetworkMetrics } from "../network-metrics.ts";
-import type { Family } from "../../base/registry.ts";
+import type { MetricFamily } from "../../base/metrics-registry.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import { networkConditions } from "./network-conditions.ts";
 import { createNetworkTranslator } from "./network-state.ts";
 import { hasMarker, setMarker } from "./overlay-marker.ts";
-import { standInOf } from "./stand-in.ts";
+import { fallbackDnsOptions } from "./fallback-dns.ts";
 import { storedKeyOptions } from "./stored-key.ts";
 import { ingressRedirectOf, toTaskNetwork } from "./task-network.ts";
 
@@ -92,7 +92,7 @@ export interface NodeNetworks extends TaskNetworks {
   /** What the managers must know of this machine's own networks. */
   describeHost(): Pick<NodeDescription, "overlayMtu" | "hostRoutes" | "ipv6HostRoutes">;
   diagnose(): NetworkDiagnosis;
-  readonly metrics?: readonly Family[];
+  readonly metrics?: readonly MetricFamily[];
   /** Applies an update from the managers. */
   update(update: NetworkUpdate): void;
   /** Resolves when all updates so far were applied or refused. */
@@ -107,7 +107,7 @@ const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr 
 
 /** Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
-  const standIn = standInOf(options);
+  const standIn = fallbackDnsOptions(options);
   const keys = await storedKeyOptions(options);
   if (options.usesOverlay === false) {
     await options.platform.disk.remove(standIn.file).catch(() => undefined);
@@ -248,7 +248,7 @@ class HostNodeNetworks implements NodeNetworks {
     });
   }
 
-  get metrics(): readonly Family[] {
+  get metrics(): readonly MetricFamily[] {
     return this.#metrics.families;
   }
 

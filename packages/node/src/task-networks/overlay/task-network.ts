@@ -2,7 +2,7 @@ import type { NetworkBridge } from "@waggle/host-network";
 import type { TaskNetwork } from "@waggle/swarm-agent/docker";
 import type { Network, NetworkAddress, Task } from "@waggle/swarm-state";
 import { followsCompose, ipv6AddressOf } from "@waggle/swarm-state/internal";
-import { hasLastingStandIn } from "./stand-in.ts";
+import { canRunFallbackDns } from "./fallback-dns.ts";
 
 /** What an executor needs to give a task this IPv4 address, and the IPv6 address that belongs to it. */
 export function toTaskNetwork(
@@ -12,7 +12,7 @@ export function toTaskNetwork(
 ): TaskNetwork {
   const { id: networkId, engineRange } = network;
   // The second server is another node, which may leave the network. It is better than none.
-  const dnsServers = hasLastingStandIn() ? [bridge.gateway] : bridge.dnsServers;
+  const dnsServers = canRunFallbackDns() ? [bridge.gateway] : bridge.dnsServers;
   const ipv4 = { ...bridge, networkId, address, engineRange, dnsServers };
   if (ipv6 === undefined) return ipv4;
   const toIpv6 = (each: string): string => ipv6AddressOf(network, each) ?? "";

@@ -8,7 +8,7 @@ const Kind = { starting: 0, tasks: 1 } as const;
 const ENTRY_BYTES = 5;
 
 /** A readiness notice, which a node publishes through gossip: whether its tasks are running, by `hashOfTask`. It lists only tasks for which the replicated state may be wrong. */
-export type Notice = ReadonlyMap<number, boolean>;
+export type ReadinessNotice = ReadonlyMap<number, boolean>;
 
 export const STARTING_NOTICE: Uint8Array = Uint8Array.of(Kind.starting);
 
@@ -26,7 +26,7 @@ export function encodeNotice(runs: ReadonlyMap<string, boolean>): Uint8Array {
 }
 
 /** Decodes a notice from gossip metadata. Empty for an unknown format, such as that of a later release. */
-export function decodeNotice(meta: Uint8Array): Notice {
+export function decodeNotice(meta: Uint8Array): ReadinessNotice {
   const notice = new Map<number, boolean>();
   if (meta[0] !== Kind.tasks) return notice;
   const bytes = Buffer.from(meta.buffer, meta.byteOffset, meta.length);

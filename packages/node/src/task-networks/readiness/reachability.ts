@@ -1,6 +1,6 @@
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
-import { Groups } from "../../base/groups.ts";
+import { Multimap } from "../../base/multimap.ts";
 
 export interface ReachabilityOptions {
   /** Whether the node is lost now. `wasLost`: the last result. */
@@ -19,10 +19,10 @@ export class Reachability {
   readonly #options: ReachabilityOptions;
   /** By member id. */
   readonly #places = new Map<string, Place>();
-  readonly #placesOfNode = new Groups<Place>();
-  readonly #nodesOfHost = new Groups<string>();
+  readonly #placesOfNode = new Multimap<Place>();
+  readonly #nodesOfHost = new Multimap<string>();
   /** The hosts of each node. A node that has moved has two while its updated members arrive. */
-  readonly #hostsOfNode = new Groups<string>();
+  readonly #hostsOfNode = new Multimap<string>();
   readonly #lostNodes = new Set<string>();
   readonly #lostHosts = new Set<string>();
 

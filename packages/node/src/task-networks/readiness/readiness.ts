@@ -6,8 +6,8 @@ import { TASKS_CHECKED_MS } from "../limits.ts";
 import type { GossipNetwork } from "../../peer/gossip/gossip-network.ts";
 import { Reachability, type ReachabilityOptions } from "./reachability.ts";
 import { LostNodes } from "./lost-nodes.ts";
-import { decodeNotice, hashOfTask, isStartingNotice, type Notice } from "./notice.ts";
-import { OwnNotice } from "./own-notice.ts";
+import { decodeNotice, hashOfTask, isStartingNotice, type ReadinessNotice } from "./notice.ts";
+import { NoticePublisher } from "./notice-publisher.ts";
 import { ReadyMembers } from "./ready-members.ts";
 
 type OwnAgent = Pick<Agent, "tasks" | "aloneSinceMs">;
@@ -32,9 +32,9 @@ export class Readiness {
   readonly #members: ReadyMembers;
   readonly #lost: LostNodes;
   readonly #reachability: Reachability;
-  readonly #own: OwnNotice;
+  readonly #own: NoticePublisher;
   /** The last notice of each node, unless it is empty. It stays while the node is offline or starts. */
-  readonly #notices = new Map<string, Notice>();
+  readonly #notices = new Map<string, ReadinessNotice>();
   /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
   /** Those of them that are ending. */
@@ -54,7 +54,7 @@ export class Readiness {
       isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
     });
     this.#lost = new LostNodes({ gossip, clock, reachability: this.#reachability });
-    this.#own = new OwnNotice({
+    this.#own = new NoticePublisher({
       ...options,
       tasks: () => this.#agent?.tasks() ?? [],
       runs: (taskId) => this.#ownRuns(taskId) === true,

@@ -1,6 +1,6 @@
 import type { NetworkUpdate } from "@waggle/swarm-agent";
 import type { NetworkMember } from "@waggle/swarm-state";
-import { Groups } from "../../base/groups.ts";
+import { Multimap } from "../../base/multimap.ts";
 
 export interface ReadyMembersOptions {
   /** Whether the task runs, as its node reports it. `undefined`: the node reports nothing about it. */
@@ -16,7 +16,7 @@ export class ReadyMembers {
   readonly #options: ReadyMembersOptions;
   /** As the managers sent them. */
   readonly #members = new Map<string, NetworkMember>();
-  readonly #idsOfNode = new Groups<string>();
+  readonly #idsOfNode = new Multimap<string>();
   /** Ids of the members that were passed on with the opposite readiness. */
   readonly #corrected = new Set<string>();
 

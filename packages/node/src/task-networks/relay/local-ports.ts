@@ -13,15 +13,15 @@ export interface Destination {
 }
 
 /** A local port that leads to a service. Tasks with the same networks share it. */
-export interface Link extends Destination {
+export interface ServiceLink extends Destination {
   readonly localPort: number;
 }
 
 /** The local ports of one task. */
-export interface Reservation {
+export interface PortReservation {
   /** The ports on which it listens. */
   readonly ports: readonly { readonly targetPort: number; readonly localPort: number }[];
-  readonly links: readonly Link[];
+  readonly links: readonly ServiceLink[];
 }
 
 type PortsPlatform = Pick<Platform, "disk" | "hostNetwork">;
@@ -63,9 +63,9 @@ export async function openLocalPorts(
 /** The local ports of this node's tasks. They are stored, because tasks keep them when the node restarts. */
 export class LocalPorts {
   readonly #file: string;
-  readonly #ofTask = new Map<string, Reservation>();
+  readonly #ofTask = new Map<string, PortReservation>();
   /** By `keyOf`. */
-  readonly #links = new Map<string, Link>();
+  readonly #links = new Map<string, ServiceLink>();
   /** The number of tasks that use each port. */
   readonly #users = new Map<number, number>();
   readonly #claims: PortClaims;
@@ -77,7 +77,7 @@ export class LocalPorts {
   constructor(
     { disk, hostNetwork }: PortsPlatform,
     file: string,
-    stored: Readonly<Record<string, Reservation>>,
+    stored: Readonly<Record<string, PortReservation>>,
   ) {
     this.#disk = disk;
     this.#claims = hostNetwork.claimPorts();
@@ -89,7 +89,7 @@ export class LocalPorts {
     return [...this.#ofTask.keys()];
   }
 
-  get links(): readonly Link[] {
+  get links(): readonly ServiceLink[] {
     return [...this.#links.values()];
   }
 
@@ -103,7 +103,7 @@ export class LocalPorts {
     taskId: string,
     targetPorts: readonly number[],
     destinations: readonly Destination[],
-  ): Promise<Reservation> {
+  ): Promise<PortReservation> {
     const chosen = await this.#chooseInTurn(() => this.#choose(taskId, targetPorts, destinations));
     await this.#write();
     return chosen;
@@ -127,7 +127,7 @@ export class LocalPorts {
     taskId: string,
     targetPorts: readonly number[],
     destinations: readonly Destination[],
-  ): Promise<Reservation> {
+  ): Promise<PortReservation> {
     const ports = [];
     const links = [];
     try {
@@ -152,19 +152,19 @@ export class LocalPorts {
     return reservation;
   }
 
-  #add(taskId: string, reservation: Reservation): void {
+  #add(taskId: string, reservation: PortReservation): void {
     this.#ofTask.set(taskId, reservation);
     this.#count(reservation, 1);
     for (const link of reservation.links) this.#links.set(keyOf(link), link);
   }
 
-  #drop(reservation: Reservation): void {
+  #drop(reservation: PortReservation): void {
     this.#count(reservation, -1);
     for (const link of reservation.links)
       if (!this.#users.has(link.localPort)) this.#links.delete(keyOf(link));
   }
 
-  #count({ ports, links }: Reservation, change: 1 | -1): void {
+  #count({ ports, links }: PortReservation, change: 1 | -1): void {
     for (const { localPort } of [...ports, ...links]) {
       const users = (this.#users.get(localPort) ?? 0) + change;
       if (users > 0) {

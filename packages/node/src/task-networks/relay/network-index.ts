@@ -1,19 +1,19 @@
 import { type NetworkMember, type NetworkService, portKey } from "@waggle/swarm-state";
-import { Groups } from "../../base/groups.ts";
+import { Multimap } from "../../base/multimap.ts";
 
 /** The members and services of this node's networks, with the look-ups that the relay needs. */
 export class NetworkIndex {
   readonly members = new Map<string, NetworkMember>();
   readonly services = new Map<string, NetworkService>();
-  readonly membersOfService = new Groups<NetworkMember>();
-  readonly membersOfNode = new Groups<NetworkMember>();
-  readonly servicesOfNetwork = new Groups<NetworkService>();
+  readonly membersOfService = new Multimap<NetworkMember>();
+  readonly membersOfNode = new Multimap<NetworkMember>();
+  readonly servicesOfNetwork = new Multimap<NetworkService>();
   /** By `portKey`. */
-  readonly servicesOfPort = new Groups<NetworkService>();
+  readonly servicesOfPort = new Multimap<NetworkService>();
   /** Members without addresses, by network id, and by network id and service id. */
-  readonly #relayed = new Groups<NetworkMember>();
+  readonly #relayed = new Multimap<NetworkMember>();
   /** By network id and name in lower case. */
-  readonly #named = new Groups<NetworkService>();
+  readonly #named = new Multimap<NetworkService>();
 
   /** `undefined` removes the member. */
   setMember(id: string, member: NetworkMember | undefined): void {

@@ -23,12 +23,12 @@ import {
 import type { Logger } from "../../base/logger.ts";
 import type { HostNetworkPort } from "../../base/platform.ts";
 import { untilRequestsEnd } from "./drain.ts";
-import { type Destination, keyOf, type LocalPorts, type Reservation } from "./local-ports.ts";
+import { type Destination, keyOf, type LocalPorts, type PortReservation } from "./local-ports.ts";
 import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
 import { type NotReady, runRouteCheck } from "./route-check.ts";
 import { routeListenerId, routeOfId } from "./sites.ts";
-import { type Locate, numbersOf, portVariables, serviceVariables } from "./variables.ts";
+import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
 export interface NodeRelayOptions extends Pick<
   RelayStateOptions,
@@ -198,7 +198,7 @@ export class NodeRelay implements TaskRelay {
     if (networkIds.length > 0 && STACK_LABEL in task.service.labels) await this.#untilQuiet(signal);
     const services = this.#stateWith(task).index.servicesByName(networkIds);
     // Without networks, no name is that of a service.
-    const variablesWith = (locate: Locate): string[] =>
+    const variablesWith = (locate: ServiceLocator): string[] =>
       networkIds.length === 0 ? [] : serviceVariables(task, services, locate);
     // The first pass also finds the services that need a local port.
     const destinations = new Map<string, Destination>();
@@ -287,7 +287,7 @@ export class NodeRelay implements TaskRelay {
   }
 
   /** Resolves when the relay knows the ports. */
-  async #reserve(task: Task, destinations: readonly Destination[]): Promise<Reservation> {
+  async #reserve(task: Task, destinations: readonly Destination[]): Promise<PortReservation> {
     const { ports } = this.#options;
     this.#stateWith(task);
     const reservation = await ports

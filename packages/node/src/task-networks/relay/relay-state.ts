@@ -4,8 +4,8 @@ import type { NetworkUpdate } from "@waggle/swarm-agent";
 import { portKey } from "@waggle/swarm-state";
 import type { NetworkMember, NetworkService, RoutePorts, TargetPort } from "@waggle/swarm-state";
 import { LOOPBACK } from "../../base/addresses.ts";
-import { Declared } from "./declared.ts";
-import type { Link } from "./local-ports.ts";
+import { ChangeTracker } from "./change-tracker.ts";
+import type { ServiceLink } from "./local-ports.ts";
 import { NetworkIndex } from "./network-index.ts";
 import { idOf, ingressIdOf, planService, type ServicePlan } from "./service-plan.ts";
 import { type SiteChanges, Sites } from "./sites.ts";
@@ -47,7 +47,7 @@ export class RelayState {
   readonly #options: RelayStateOptions;
   readonly #sites: Sites;
   readonly #plans = new Map<string, ServicePlan>();
-  #links: readonly Link[] = [];
+  #links: readonly ServiceLink[] = [];
   /** Ids of the services to which links lead. */
   #linked: ReadonlySet<string> = new Set();
   readonly #staleServices = new Set<string>();
@@ -57,10 +57,10 @@ export class RelayState {
   #servesIpv6 = false;
   /** Id of the ingress network, if it has IPv6. */
   #ipv6IngressId: string | undefined;
-  readonly #listeners = new Declared<Listener>();
-  readonly #published = new Declared<Listener>();
-  readonly #targets = new Declared<Target>();
-  readonly #peers = new Declared<Peer>();
+  readonly #listeners = new ChangeTracker<Listener>();
+  readonly #published = new ChangeTracker<Listener>();
+  readonly #targets = new ChangeTracker<Target>();
+  readonly #peers = new ChangeTracker<Peer>();
 
   constructor(options: RelayStateOptions) {
     this.#options = options;
@@ -93,7 +93,7 @@ export class RelayState {
     this.#markServices();
   }
 
-  setLinks(links: readonly Link[]): void {
+  setLinks(links: readonly ServiceLink[]): void {
     this.#links = links;
     this.#areLinksStale = true;
   }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Changes, HostCertificate, Listener, Route, TrustedProxies } from "@waggle/relay";
 import type { RoutePorts, Site, SiteRoute } from "@waggle/swarm-state";
-import { Declared } from "./declared.ts";
+import { ChangeTracker } from "./change-tracker.ts";
 import { idOf } from "./service-plan.ts";
 
 export interface SitesOptions {
@@ -37,8 +37,8 @@ export function routeOfId(id: string): { readonly host: string; readonly path: s
 export class Sites {
   readonly #options: SitesOptions;
   readonly #hosts = { http: new Set<string>(), https: new Set<string>() };
-  readonly #routes = new Declared<Route>();
-  readonly #certificates = new Declared<HostCertificate>();
+  readonly #routes = new ChangeTracker<Route>();
+  readonly #certificates = new ChangeTracker<HostCertificate>();
   #thumbprint = "";
   #takenThumbprint = "";
   #proxies = NO_PROXIES;

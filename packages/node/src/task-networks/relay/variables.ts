@@ -5,7 +5,7 @@ import { SERVICE_ADDRESSES_MAX } from "../limits.ts";
 
 type Services = ReadonlyMap<string, Pick<NetworkService, "id" | "targetPorts">>;
 /** Returns the address at which the task reaches a port of a service. The name is in lower case. */
-export type Locate = (name: string, port: number) => Address;
+export type ServiceLocator = (name: string, port: number) => Address;
 type Variable = readonly [name: string, value: string];
 
 /** The distinct numbers of ports, in the same order. */
@@ -39,17 +39,17 @@ export function portVariables(task: Task, localPortOf: (port: number) => number)
  *
  * @param services - The services of the task's networks, by name in lower case.
  */
-export function serviceVariables(task: Task, services: Services, locate: Locate): string[] {
+export function serviceVariables(task: Task, services: Services, locate: ServiceLocator): string[] {
   const own = variablesOf(task);
   const translated = [...own.keys()].flatMap((name) => translate(name, { own, services, locate }));
   const added = new Map<string, string>();
-  let room = SERVICE_ADDRESSES_MAX;
+  let remaining = SERVICE_ADDRESSES_MAX;
   for (const [name, { id, targetPorts }] of [...services].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const prefix = prefixOf(name);
     const isSet = ["HOST", "PORT", "ADDRESS"].some((end) => own.has(`${prefix}_${end}`));
     if (id === task.serviceId || isSet || added.has(`${prefix}_HOST`)) continue;
-    for (const [index, target] of numbersOf(targetPorts).slice(0, room).entries()) {
-      room -= 1;
+    for (const [index, target] of numbersOf(targetPorts).slice(0, remaining).entries()) {
+      remaining -= 1;
       const { host, port } = locate(name, target);
       if (index === 0) {
         added.set(`${prefix}_HOST`, host).set(`${prefix}_PORT`, String(port));
@@ -77,7 +77,7 @@ function translate(
   context: {
     readonly own: ReadonlyMap<string, string>;
     readonly services: Services;
-    readonly locate: Locate;
+    readonly locate: ServiceLocator;
   },
 ): readonly Variable[] {
   const { own, services, locate } = context;

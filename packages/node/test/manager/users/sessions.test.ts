@@ -1,14 +1,14 @@
 import type { SwarmStore, User } from "@waggle/swarm-state";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { CONFIRM_INTERVAL_MS, SESSIONS_PER_USER_MAX } from "../../../src/manager/users/limits.ts";
-import { Sessions } from "../../../src/manager/users/sessions.ts";
+import { UserSessions } from "../../../src/manager/users/sessions.ts";
 import { createLocalStore } from "../../support/local-store.ts";
 import { fakeClock } from "./fake-clock.ts";
 
 const credential = { userId: "u".repeat(25), keyHash: "a".repeat(64) };
 
 let store: SwarmStore;
-let sessions: Sessions;
+let sessions: UserSessions;
 let hasQuorum: boolean;
 const close = vi.fn<() => void>();
 
@@ -25,7 +25,7 @@ beforeEach(async () => {
       keys: [{ keyHash: credential.keyHash, addedAtMs: 0 }],
     }),
   );
-  sessions = new Sessions({ store, hasQuorum: () => Promise.resolve(hasQuorum) }, fakeClock());
+  sessions = new UserSessions({ store, hasQuorum: () => Promise.resolve(hasQuorum) }, fakeClock());
   sessions.open(credential, close.mockClear());
 });
 afterEach(() => sessions.close());

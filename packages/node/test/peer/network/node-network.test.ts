@@ -5,7 +5,7 @@ import { readCertificate } from "@waggle/swarm-identity";
 import { withResolvers } from "@waggle/swarm-state/internal";
 import { type Connection, formatAddress } from "@waggle/transport";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { STRANGER_FRAME_BYTES_MAX } from "../../../src/peer/limits.ts";
+import { UNAUTHENTICATED_FRAME_BYTES_MAX } from "../../../src/peer/limits.ts";
 import { createJoinDialer } from "../../../src/protocols/join/dialer.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { systemNetwork } from "../../../src/system/network.ts";
@@ -125,7 +125,7 @@ describe("a node's network", () => {
     manager.serve(PROTOCOLS.renew.name, (connection) => accepted.resolve(connection));
     await (
       await worker.dial(manager.address, PROTOCOLS.renew.name)
-    ).send(new Uint8Array(STRANGER_FRAME_BYTES_MAX + 1));
+    ).send(new Uint8Array(UNAUTHENTICATED_FRAME_BYTES_MAX + 1));
     expect(await (await accepted.promise).closed).toMatchObject({ code: "frame-too-large" });
   });
 
@@ -154,7 +154,7 @@ describe("a node's network", () => {
       pinsAuthority: true,
     });
     const connection = await dialer.dial(manager.address, new AbortController().signal);
-    await connection.send(new Uint8Array(STRANGER_FRAME_BYTES_MAX + 1));
+    await connection.send(new Uint8Array(UNAUTHENTICATED_FRAME_BYTES_MAX + 1));
     expect(await (await accepted.promise).closed).toMatchObject({ code: "frame-too-large" });
     await dialer.close();
   });

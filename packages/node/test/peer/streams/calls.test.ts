@@ -7,7 +7,7 @@ import { Channel } from "../../../src/peer/streams/channel.ts";
 import { StreamClient } from "../../../src/peer/streams/client.ts";
 import { serveStream, type StreamHandlers } from "../../../src/peer/streams/server.ts";
 import type { StreamTable } from "../../../src/peer/streams/table.ts";
-import { VOLUME_ANSWERS } from "../../../src/protocols/volumes/format.ts";
+import { VOLUME_RESPONSE_FORMAT } from "../../../src/protocols/volumes/format.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { createMemoryServer } from "../../support/memory-pair.ts";
 
@@ -20,7 +20,7 @@ const calls = {
 } as const satisfies StreamTable;
 
 async function connect(store: StreamHandlers<typeof calls>["store"]) {
-  const protocol = { calls, format: VOLUME_ANSWERS };
+  const protocol = { calls, format: VOLUME_RESPONSE_FORMAT };
   const options = { clock: systemClock, accept: () => ({ store }) };
   const server = await createMemoryServer((connection) => {
     void serveStream(connection, protocol, options);

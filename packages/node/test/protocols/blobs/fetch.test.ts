@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
 import type { Clock } from "../../../src/base/clock.ts";
 import { fetchBlob } from "../../../src/protocols/blobs/fetch.ts";
-import type { BlobHolder } from "../../../src/protocols/blobs/messages.ts";
+import type { BlobReplica } from "../../../src/protocols/blobs/messages.ts";
 
 const TEXT = "abcdefghij";
 const digest = `sha256:${createHash("sha256").update(TEXT).digest("hex")}`;
@@ -16,7 +16,11 @@ const clock = {
 } as Clock;
 
 /** A manager that sends one byte at a time, and fails after `bytesMax` of each request. */
-function holder(nodeId: string, calls: string[], { text = TEXT, bytesMax = Infinity }): BlobHolder {
+function holder(
+  nodeId: string,
+  calls: string[],
+  { text = TEXT, bytesMax = Infinity },
+): BlobReplica {
   async function* chunks(offset: number): AsyncGenerator<Uint8Array> {
     for (let at = offset; at < text.length; at++) {
       if (at - offset === bytesMax) await Promise.reject(new Error("it died"));

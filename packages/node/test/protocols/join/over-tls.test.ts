@@ -14,7 +14,7 @@ import {
   type JoinMessage,
 } from "../../../src/protocols/join/messages.ts";
 import { createJoinServer } from "../../../src/protocols/join/server.ts";
-import { JOIN_CONVERSATIONS_MAX } from "../../../src/protocols/limits.ts";
+import { CONCURRENT_JOINS_MAX } from "../../../src/protocols/limits.ts";
 import { PROTOCOLS } from "../../../src/peer/network/protocols.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { systemNetwork } from "../../../src/system/network.ts";
@@ -150,6 +150,6 @@ it("a former manager without the token can neither accept a joiner nor replay it
 
 it("silent strangers do not keep a joiner out", async () => {
   const { join, address, dial } = await setup();
-  for (let count = 0; count < JOIN_CONVERSATIONS_MAX; count += 1) await dial();
+  for (let count = 0; count < CONCURRENT_JOINS_MAX; count += 1) await dial();
   expect((await join(address)).answer.type).toBe("accepted");
 });

@@ -1,7 +1,7 @@
 import { createRandom } from "@waggle/simkit";
 import type { NetworkMember, NetworkService } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import type { Link } from "../../../src/task-networks/relay/local-ports.ts";
+import type { ServiceLink } from "../../../src/task-networks/relay/local-ports.ts";
 import {
   type RelayStateChanges,
   RelayState,
@@ -10,7 +10,7 @@ import { member, relayed, service } from "./samples.ts";
 
 type Item = NetworkMember | NetworkService;
 
-const LINK: Link = { networkIds: ["back"], name: "web", port: 3000, localPort: 50_000 };
+const LINK: ServiceLink = { networkIds: ["back"], name: "web", port: 3000, localPort: 50_000 };
 
 function open(hasOverlay: boolean, changed: readonly Item[], lost = new Set<string>()): RelayState {
   const relayState = new RelayState({

@@ -4,7 +4,7 @@ import { createServer as createH2cServer } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import type { Clock } from "../../../src/base/clock.ts";
-import { askTask } from "../../../src/system/ask-task.ts";
+import { askTask } from "../../../src/system/http-probe.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { runRouteCheck } from "../../../src/task-networks/relay/route-check.ts";
 

@@ -12,7 +12,7 @@ export const SEAL_BYTES = 16;
 export const KEY_SALT_BYTES = 16;
 
 /** Identifies a piece (a separately encrypted chunk) of a file. It must be unique within the file. */
-export interface PieceNumber {
+export interface CipherChunkId {
   /** 1 for the final piece of a file whose end is marked, otherwise 0. */
   readonly kind: 0 | 1;
   readonly counter: number;
@@ -38,7 +38,7 @@ export class FileCipher {
    * Encrypts a piece; the result is {@link SEAL_BYTES} longer. `bound` is authenticated data, which must be the same
    * for {@link open}.
    */
-  seal(piece: PieceNumber, bound: Uint8Array, plain: Uint8Array): Uint8Array {
+  seal(piece: CipherChunkId, bound: Uint8Array, plain: Uint8Array): Uint8Array {
     const cipher = createCipheriv("aes-256-gcm", this.#key, nonceOf(piece));
     cipher.setAAD(bound);
     const sealed = new Uint8Array(plain.byteLength + SEAL_BYTES);
@@ -49,7 +49,7 @@ export class FileCipher {
   }
 
   /** Decrypts a piece. Returns undefined if it was modified. */
-  open(piece: PieceNumber, bound: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
+  open(piece: CipherChunkId, bound: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
     if (sealed.byteLength < SEAL_BYTES) return undefined;
     const decipher = createDecipheriv("aes-256-gcm", this.#key, nonceOf(piece), {
       authTagLength: SEAL_BYTES,
@@ -66,7 +66,7 @@ export class FileCipher {
   }
 }
 
-function nonceOf({ kind, counter }: PieceNumber): Uint8Array {
+function nonceOf({ kind, counter }: CipherChunkId): Uint8Array {
   const nonce = new Uint8Array(12);
   nonce[0] = kind;
   new DataView(nonce.buffer).setBigUint64(4, BigInt(counter), true);

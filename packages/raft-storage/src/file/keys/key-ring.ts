@@ -17,7 +17,7 @@ export interface FileKey {
 }
 
 /** Location of the data keys, and the provider that wraps them. */
-export interface KeyPlace {
+export interface KeyLocation {
   readonly vfs: Vfs;
   readonly directory: string;
   readonly provider: KeyProvider;
@@ -25,10 +25,10 @@ export interface KeyPlace {
 
 /** The data keys of a store. */
 export class KeyRing {
-  readonly #place: KeyPlace;
+  readonly #place: KeyLocation;
   #keys: ReadonlyMap<number, Uint8Array>;
 
-  private constructor(place: KeyPlace, keys: ReadonlyMap<number, Uint8Array>) {
+  private constructor(place: KeyLocation, keys: ReadonlyMap<number, Uint8Array>) {
     this.#place = place;
     this.#keys = keys;
   }
@@ -37,7 +37,7 @@ export class KeyRing {
    * Reads and unwraps the keys without changing anything. Empty if there are none yet. @throws RaftStoreError
    * `corrupt`, `wrong-key`.
    */
-  static async load(place: KeyPlace): Promise<KeyRing> {
+  static async load(place: KeyLocation): Promise<KeyRing> {
     const { vfs, directory, provider } = place;
     const keys = new Map<number, Uint8Array>();
     if (!(await vfs.list(directory)).includes(KEYS_NAME)) return new KeyRing(place, keys);

@@ -106,7 +106,7 @@ export function recordBytes(bodyBytes: number): number {
 }
 
 /** Position of a record and how to encrypt it. */
-export interface RecordPlace {
+export interface RecordLocation {
   readonly salt: Uint8Array;
   readonly offset: number;
   readonly durable: number;
@@ -118,7 +118,7 @@ export interface RecordPlace {
  * Encrypts the body, if required, and fills in the header. The plain body must already be after the space for the
  * header.
  */
-export function sealRecord(record: Uint8Array, plainBytes: number, place: RecordPlace): void {
+export function sealRecord(record: Uint8Array, plainBytes: number, place: RecordLocation): void {
   const { seal, offset, durable } = place;
   const bodyBytes = plainBytes + (seal === undefined ? 0 : SEAL_BYTES);
   writeU32(record, 0, bodyBytes);
@@ -128,14 +128,17 @@ export function sealRecord(record: Uint8Array, plainBytes: number, place: Record
   if (seal !== undefined) {
     const plain = record.subarray(RECORD_HEADER_BYTES, RECORD_HEADER_BYTES + plainBytes);
     const piece = { kind: 0, counter: seal.piece } as const;
-    record.set(seal.cipher.seal(piece, boundTo(record, offset), plain), RECORD_HEADER_BYTES);
+    record.set(
+      seal.cipher.seal(piece, additionalDataOf(record, offset), plain),
+      RECORD_HEADER_BYTES,
+    );
   }
   const checked = record.subarray(CHECKED_FROM, RECORD_HEADER_BYTES + bodyBytes);
   writeU32(record, 4, checksum(checked, place));
 }
 
 /** Authenticated data of an encrypted body: its offset, and its header without the checksum. */
-export function boundTo(record: Uint8Array, offset: number): Uint8Array {
+export function additionalDataOf(record: Uint8Array, offset: number): Uint8Array {
   const bound = new Uint8Array(8 + RECORD_HEADER_BYTES - 4);
   writeU64(bound, 0, offset);
   bound.set(record.subarray(0, 4), 8);
@@ -163,7 +166,7 @@ export function recordAt(
 }
 
 /** Searches for a record that proves that an invalid record before it had been synced. Returns its offset, if any. */
-export function findProofOfDamage(
+export function findCorruptionProof(
   segment: Uint8Array,
   bad: number,
   salt: Uint8Array,
@@ -183,7 +186,7 @@ export function padded(bytes: number): number {
 // Computes a record's checksum. `checked` is the record without its length, checksum and padding.
 function checksum(
   checked: Uint8Array,
-  { salt, offset }: Pick<RecordPlace, "salt" | "offset">,
+  { salt, offset }: Pick<RecordLocation, "salt" | "offset">,
 ): number {
   // The upper half of the offset is 0, because a segment has at most 1 GiB.
   const seed = crc32OfU32(0, crc32OfU32(offset, crc32(salt)));

@@ -47,7 +47,7 @@ export function isEntry(item: Item): item is Entry {
 }
 
 /** Data for the body of a record. */
-export interface Body {
+export interface RecordBody {
   readonly byteLength: number;
   /** Writes the data and returns the offset after it. */
   write(target: Uint8Array, offset: number): number;
@@ -57,7 +57,7 @@ export interface Body {
 export function startBody(
   hardState: HardState | undefined,
   metadata: SnapshotMetadata | undefined,
-): Body {
+): RecordBody {
   const stateBytes = hardState === undefined ? 0 : HARD_STATE_BYTES;
   const snapshotBytes = metadata === undefined ? 0 : 1 + metadataBytes(metadata);
   return {
@@ -73,10 +73,10 @@ export function startBody(
 }
 
 /** A body with only a mark. */
-export const MARK_BODY: Body = startBody(undefined, undefined);
+export const MARK_BODY: RecordBody = startBody(undefined, undefined);
 
 /** The metadata of a snapshot that becomes current. */
-export function snapshotBody(metadata: SnapshotMetadata): Body {
+export function snapshotBody(metadata: SnapshotMetadata): RecordBody {
   return {
     byteLength: 1 + metadataBytes(metadata),
     write: (target, offset) => writeSnapshot(target, offset, metadata),
@@ -90,7 +90,7 @@ export interface CountedBatch {
 }
 
 /** The batches of one group commit. */
-export function batchesBody(batches: readonly CountedBatch[]): Body {
+export function batchesBody(batches: readonly CountedBatch[]): RecordBody {
   return {
     byteLength: batches.reduce((sum, { bodyBytes }) => sum + bodyBytes, 0),
     write: (target, offset) => {

@@ -1,21 +1,21 @@
-import type { Body } from "./items.ts";
+import type { RecordBody } from "./items.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import type { LogIndex } from "@waggle/raft-core";
-import type { LogPoint } from "../witness.ts";
+import type { WalPosition } from "../witness.ts";
 import type { SegmentSummary } from "../recovery.ts";
-import type { SegmentSupply } from "./supply.ts";
+import type { SegmentPreallocator } from "./preallocator.ts";
 import { reasonOf, type Vfs } from "../vfs/vfs.ts";
 import { join } from "node:path";
 import { RaftStoreError } from "../../errors.ts";
-import { makeSegment, publishSegment } from "./roll.ts";
+import { createSegment, publishSegment } from "./roll.ts";
 import type { SegmentWriter } from "./writer.ts";
 
 /** Dependencies of a {@link SegmentLog}. */
-export interface SegmentLogParts {
+export interface SegmentLogDependencies {
   readonly vfs: Vfs;
   readonly directory: string;
   readonly keys: KeyRing | undefined;
-  readonly supply: SegmentSupply;
+  readonly supply: SegmentPreallocator;
   readonly segments: readonly SegmentSummary[];
   readonly writer: SegmentWriter;
 }
@@ -23,8 +23,8 @@ export interface SegmentLogParts {
 /** Data to write, and the state for the start of a new segment, in case one is needed. */
 export interface Commit {
   /** The body of one record. If it is empty, no record is written. */
-  readonly body: Body;
-  readonly start: () => Body;
+  readonly body: RecordBody;
+  readonly start: () => RecordBody;
   /** Highest entry index in it; 0 without entries. */
   readonly indexMax: number;
   /** Whether to make this and all earlier data durable. */
@@ -33,11 +33,11 @@ export interface Commit {
 
 /** The list of segments. Data is appended to the last one; whole segments are deleted from the front. */
 export class SegmentLog {
-  readonly #parts: SegmentLogParts;
+  readonly #parts: SegmentLogDependencies;
   #segments: SegmentSummary[];
   #writer: SegmentWriter;
 
-  constructor(parts: SegmentLogParts) {
+  constructor(parts: SegmentLogDependencies) {
     this.#parts = parts;
     this.#segments = [...parts.segments];
     this.#writer = parts.writer;
@@ -49,7 +49,7 @@ export class SegmentLog {
   }
 
   /** Everything before this point is durable. */
-  get durable(): LogPoint {
+  get durable(): WalPosition {
     return { sequence: this.#writer.sequence, offset: this.#writer.durable };
   }
 
@@ -60,7 +60,7 @@ export class SegmentLog {
   commit(commit: Commit): Promise<void> | undefined {
     const { body, indexMax, sync } = commit;
     if (body.byteLength === 0) return sync ? this.#writer.sync() : undefined;
-    if (!this.#writer.hasRoom(body.byteLength)) return this.#commitToNext(commit);
+    if (!this.#writer.hasSpace(body.byteLength)) return this.#commitToNext(commit);
     const writing = this.#writer.append(body, sync);
     if (writing !== undefined) return writing.then(() => this.#appended(indexMax));
     this.#appended(indexMax);
@@ -73,13 +73,13 @@ export class SegmentLog {
   }
 
   /** Starts a new log. All earlier data is void. */
-  async reset(start: Body): Promise<void> {
+  async reset(start: RecordBody): Promise<void> {
     await this.#roll({ start, reset: true, nextBodyBytes: 0 });
     await this.#drop(this.#segments.length - 1);
   }
 
   /** Starts a new segment with the current key, and frees the unused rest of the previous one. */
-  async begin(start: Body): Promise<void> {
+  async begin(start: RecordBody): Promise<void> {
     await this.#roll({ start, reset: false, nextBodyBytes: 0, trims: true });
   }
 
@@ -108,7 +108,7 @@ export class SegmentLog {
 
   // Rolls over to a new segment. If the disk is full, nothing changes. Any later error is fatal.
   async #roll(plan: {
-    readonly start: Body;
+    readonly start: RecordBody;
     readonly reset: boolean;
     readonly nextBodyBytes: number;
     readonly trims?: boolean;
@@ -117,7 +117,7 @@ export class SegmentLog {
     // The next segment states where this one ends, so everything in this one must be durable first.
     await this.#writer.sync();
     const place = { sequence: this.#writer.sequence + 1, previousEnd: this.#writer.end };
-    const made = await makeSegment(this.#parts, supply, { ...plan, ...place });
+    const made = await createSegment(this.#parts, supply, { ...plan, ...place });
     try {
       const name = await publishSegment(vfs, directory, made);
       const writer = await this.#writer.next(made.file, made.end);

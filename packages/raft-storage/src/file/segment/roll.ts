@@ -1,7 +1,7 @@
-import { type Body, MARK_BODY } from "./items.ts";
+import { type RecordBody, MARK_BODY } from "./items.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { encodeSegmentHeader, SEGMENT_HEADER_BYTES, type SegmentHeader } from "./format.ts";
-import type { SegmentSupply } from "./supply.ts";
+import type { SegmentPreallocator } from "./preallocator.ts";
 import { type Vfs, type VfsFile, writeFully } from "../vfs/vfs.ts";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
@@ -16,23 +16,23 @@ export interface SegmentPlan {
   /** Whether all earlier segments become void. */
   readonly reset: boolean;
   /** The state at the start of the segment, so that earlier ones can be deleted. */
-  readonly start: Body;
+  readonly start: RecordBody;
   /** Size of the next body, which must fit after the first record. */
   readonly nextBodyBytes: number;
 }
 
 /** A segment that is written but has only a temporary name. */
-export interface MadeSegment {
+export interface UnpublishedSegment {
   readonly file: VfsFile;
   readonly end: WriterEnd;
 }
 
 /** Writes header and first record into a prepared file. Deletes the file on failure. */
-export async function makeSegment(
+export async function createSegment(
   { vfs, keys }: { readonly vfs: Vfs; readonly keys: KeyRing | undefined },
-  supply: SegmentSupply,
+  supply: SegmentPreallocator,
   plan: SegmentPlan,
-): Promise<MadeSegment> {
+): Promise<UnpublishedSegment> {
   const { sequence, reset, previousEnd, start } = plan;
   const header: SegmentHeader = {
     sequence,
@@ -65,7 +65,7 @@ export async function makeSegment(
 export async function publishSegment(
   vfs: Vfs,
   directory: string,
-  { file, end }: MadeSegment,
+  { file, end }: UnpublishedSegment,
 ): Promise<string> {
   const name = segmentName(end.header.sequence);
   await file.sync();

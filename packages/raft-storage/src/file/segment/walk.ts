@@ -6,9 +6,9 @@ import type { KeyRing } from "../keys/key-ring.ts";
 import { segmentCipher } from "../keys/segment-cipher.ts";
 import { readFully, readInto, type Vfs, withFile } from "../vfs/vfs.ts";
 import {
-  boundTo,
+  additionalDataOf,
   decodeSegmentHeader,
-  findProofOfDamage,
+  findCorruptionProof,
   recordAt,
   type RecordView,
   SEGMENT_HEADER_BYTES,
@@ -24,7 +24,7 @@ interface ReadSegment {
 
 /** Reads segments in order, and reads ahead while the caller processes one. */
 async function* readAhead(
-  { vfs, directory }: LogPlace,
+  { vfs, directory }: LogLocation,
   segments: readonly NamedSegment[],
 ): AsyncGenerator<ReadSegment> {
   // Allocates all buffers at the start, while the heap is small: V8 scans its whole heap for each 64 MiB or so of
@@ -37,9 +37,9 @@ async function* readAhead(
   try {
     while (waiting.length > 0 || reading.length > 0) {
       const free = 1 + READ_AHEAD_SEGMENTS - reading.length;
-      for (const { segment, room } of waiting.splice(0, free)) {
+      for (const { segment, room: readBuffer } of waiting.splice(0, free)) {
         const path = join(directory, segment.name);
-        const read = readWhole(vfs, path, room).then((bytes) => ({ segment, bytes }));
+        const read = readWhole(vfs, path, readBuffer).then((bytes) => ({ segment, bytes }));
         // The error is thrown when this segment is needed.
         read.catch(() => undefined);
         reading.push(read);
@@ -54,17 +54,17 @@ async function* readAhead(
 }
 
 /** Reads a file into the given buffer. Returns a shorter view if the file is shorter. */
-async function readWhole(vfs: Vfs, path: string, room: Uint8Array): Promise<Uint8Array> {
+async function readWhole(vfs: Vfs, path: string, readBuffer: Uint8Array): Promise<Uint8Array> {
   return withFile(vfs.open(path, "read"), async (file) => {
-    const bytes = await readInto(file, 0, room);
+    const bytes = await readInto(file, 0, readBuffer);
     // A read that ends early would be mistaken for the end of the log.
-    if (bytes.length === room.length || bytes.length >= (await file.size())) return bytes;
+    if (bytes.length === readBuffer.length || bytes.length >= (await file.size())) return bytes;
     throw new RangeError(`read of the vfs returned 0 before the end of ${path}`);
   });
 }
 
 /** Location of a log. */
-export interface LogPlace {
+export interface LogLocation {
   readonly vfs: Vfs;
   readonly directory: string;
   /** Undefined if no key is available. */
@@ -106,7 +106,7 @@ interface WalkedSegment extends LogEnd {
 
 /** Reads the headers of segments, sorted by name. @throws RaftStoreError `corrupt`. */
 export async function readHeaders(
-  { vfs, directory }: LogPlace,
+  { vfs, directory }: LogLocation,
   names: readonly { readonly name: string; readonly sequence: number }[],
 ): Promise<readonly NamedSegment[]> {
   const found: NamedSegment[] = [];
@@ -133,7 +133,7 @@ export async function readHeaders(
  * @throws RaftStoreError `corrupt`.
  */
 export async function walkLog(
-  place: LogPlace,
+  place: LogLocation,
   segments: readonly NamedSegment[],
   visit: (walked: WalkedRecord) => string | undefined,
 ): Promise<LogEnd | undefined> {
@@ -213,7 +213,7 @@ function walkSegment(
   // A segment gets its final name only after its first record is synced.
   if (offset === SEGMENT_HEADER_BYTES) throw corrupt(path, offset, "the first record is damaged");
   const torn = read.isLast && !isBlank(bytes.subarray(offset));
-  const proof = torn ? findProofOfDamage(bytes, offset, header.salt) : undefined;
+  const proof = torn ? findCorruptionProof(bytes, offset, header.salt) : undefined;
   return { header, fileBytes: bytes.byteLength, offset, durable, torn, marked, proof };
 }
 
@@ -229,7 +229,7 @@ function openBody(
   const { bytes, offset, record } = found;
   if (cipher === undefined) return record.body;
   const piece = { kind: 0, counter: record.piece } as const;
-  const plain = cipher.open(piece, boundTo(bytes.subarray(offset), offset), record.body);
+  const plain = cipher.open(piece, additionalDataOf(bytes.subarray(offset), offset), record.body);
   if (plain === undefined) return undefined;
   // Reuses the buffer of the encrypted data.
   record.body.set(plain);

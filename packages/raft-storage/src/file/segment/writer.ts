@@ -1,19 +1,19 @@
 import { assert } from "../../internal/assert.ts";
 import { TAIL_BYTES, UNWRITTEN_BYTES_MAX } from "../../limits.ts";
 import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
-import type { Pace } from "../vfs/pace.ts";
+import type { IoModeSelector } from "../vfs/io-mode.ts";
 import { pageAligned } from "../vfs/page-aligned.ts";
 import {
   blockEnd,
   blockStart,
   checkCount,
-  isNoRoom,
+  isOutOfSpace,
   readFully,
   type VfsFile,
   writeDurably,
 } from "../vfs/vfs.ts";
-import { RECORD_HEADER_BYTES, recordBytes, type RecordPlace, sealRecord } from "./format.ts";
-import { type Body, MARK_BODY } from "./items.ts";
+import { RECORD_HEADER_BYTES, recordBytes, type RecordLocation, sealRecord } from "./format.ts";
+import { type RecordBody, MARK_BODY } from "./items.ts";
 import type { LogEnd } from "./walk.ts";
 
 /** Number of the first encrypted piece of a segment. */
@@ -31,7 +31,7 @@ export interface WriterEnd extends Omit<LogEnd, "torn"> {
 export class SegmentWriter {
   readonly sequence: number;
   readonly #file: VfsFile;
-  readonly #pace: Pace;
+  readonly #pace: IoModeSelector;
   readonly #tail: LogTail;
   readonly #salt: Uint8Array;
   readonly #fileBytes: number;
@@ -42,7 +42,7 @@ export class SegmentWriter {
   /** Number of the next encrypted piece. Increases even if the write fails. */
   #piece = FIRST_PIECE + 1;
 
-  private constructor(file: VfsFile, end: WriterEnd, pace: Pace, tail: LogTail) {
+  private constructor(file: VfsFile, end: WriterEnd, pace: IoModeSelector, tail: LogTail) {
     this.sequence = end.header.sequence;
     this.#file = file;
     this.#pace = pace;
@@ -59,7 +59,7 @@ export class SegmentWriter {
   static async open(
     file: VfsFile,
     end: WriterEnd,
-    pace: Pace,
+    pace: IoModeSelector,
     tail: LogTail = new LogTail(),
   ): Promise<SegmentWriter> {
     await tail.moveTo(file, end.offset);
@@ -82,16 +82,16 @@ export class SegmentWriter {
   }
 
   /** Whether the segment has space for a record and the sync mark after it. */
-  hasRoom(bodyBytes: number): boolean {
+  hasSpace(bodyBytes: number): boolean {
     return this.#end + this.#bytesOf(bodyBytes) + this.#markBytes <= this.#fileBytes;
   }
 
   /**
-   * Appends a record; check {@link hasRoom} first. With `sync`, it and all earlier records become durable. Otherwise,
+   * Appends a record; check {@link hasSpace} first. With `sync`, it and all earlier records become durable. Otherwise,
    * it may stay in memory until the next sync. Returns undefined if it completed synchronously, which avoids the cost
    * of promises. If the disk is full, the log is unchanged for readers.
    */
-  append(body: Body, sync: boolean): Promise<void> | undefined {
+  append(body: RecordBody, sync: boolean): Promise<void> | undefined {
     const before = { end: this.#end, marked: this.#marked };
     this.#encode(body);
     const isWritten = sync || this.#end - this.#durable > UNWRITTEN_BYTES_MAX;
@@ -111,7 +111,7 @@ export class SegmentWriter {
       await this.append(MARK_BODY, true);
     } catch (error) {
       // The mark is optional.
-      if (!isNoRoom(error)) throw error;
+      if (!isOutOfSpace(error)) throw error;
     }
   }
 
@@ -124,7 +124,7 @@ export class SegmentWriter {
     return this.#file.close();
   }
 
-  #write(before: Before): Promise<void> | undefined {
+  #write(before: PreviousEnd): Promise<void> | undefined {
     if (this.#durable === this.#end) return undefined;
     const { data, position } = this.#tail.blocks(this.#durable, this.#end);
     if (this.#pace.blocking && this.#writeNow(data, position)) return undefined;
@@ -139,26 +139,26 @@ export class SegmentWriter {
       const count = this.#file.writeDurablyNow(data, position);
       if (count === 0 || checkCount("writeDurablyNow", count, data) < data.byteLength) return false;
     } catch (error) {
-      if (isNoRoom(error)) return false;
+      if (isOutOfSpace(error)) return false;
       throw error;
     }
     this.#wrote(startedAt);
     return true;
   }
 
-  async #writeInBackground(data: Uint8Array, position: number, before: Before): Promise<void> {
+  async #writeInBackground(data: Uint8Array, position: number, before: PreviousEnd): Promise<void> {
     const startedAt = performance.now();
     try {
       await writeDurably(this.#file, data, position);
     } catch (error) {
-      if (isNoRoom(error)) await this.#removeLastRecord(before);
+      if (isOutOfSpace(error)) await this.#removeLastRecord(before);
       throw error;
     }
     this.#wrote(startedAt);
   }
 
   /** Removes the last record, of which any part may be on disk. Without its header it is invalid. */
-  async #removeLastRecord({ end, marked }: Before): Promise<void> {
+  async #removeLastRecord({ end, marked }: PreviousEnd): Promise<void> {
     this.#end = end;
     this.#marked = marked;
     const { data, position } = this.#tail.blocks(end, end + RECORD_HEADER_BYTES);
@@ -172,7 +172,7 @@ export class SegmentWriter {
     this.#durable = this.#end;
   }
 
-  #encode(body: Body): void {
+  #encode(body: RecordBody): void {
     const bytes = this.#bytesOf(body.byteLength);
     const record = this.#tail.place(this.#end, bytes, this.#durable);
     const cipher = this.#cipher;
@@ -195,7 +195,7 @@ export class SegmentWriter {
 }
 
 /** The end of the segment before the last record. */
-interface Before {
+interface PreviousEnd {
   readonly end: number;
   readonly marked: boolean;
 }
@@ -206,7 +206,7 @@ export function storedBytes(bodyBytes: number, cipher: FileCipher | undefined): 
 }
 
 /** Writes a record into `record`, including all padding. */
-export function writeRecord(record: Uint8Array, body: Body, place: RecordPlace): void {
+export function writeRecord(record: Uint8Array, body: RecordBody, place: RecordLocation): void {
   const { byteLength } = body;
   const end = body.write(record, RECORD_HEADER_BYTES);
   assert(end === RECORD_HEADER_BYTES + byteLength, "a body must take the bytes that were counted");

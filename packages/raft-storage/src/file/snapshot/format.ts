@@ -28,7 +28,7 @@ import { metadataBytes, readMetadata, writeMetadata } from "../segment/items.ts"
  * Encrypted data consists of pieces. All except the last one are full, and encryption makes each 16 bytes longer. Their
  * numbers ensure the order, and the last one is marked as last. Their key is bound to the header.
  */
-export const SNAPSHOT_HEAD_BYTES = 64;
+export const SNAPSHOT_HEADER_BYTES = 64;
 /** Maximum size of the metadata: four full lists. */
 export const SNAPSHOT_METADATA_BYTES_MAX = 262_144;
 
@@ -36,29 +36,29 @@ const MAGIC = new TextEncoder().encode("WAGGSNAP");
 const VERSION = 2;
 
 /** The header of a snapshot file: everything before the data. */
-export interface SnapshotHead {
+export interface SnapshotHeader {
   readonly metadata: SnapshotMetadata;
   readonly dataBytes: number;
   readonly dataCrc: number;
   readonly dataOffset: number;
   readonly takenAtMs: number;
   /** Undefined if the data is not encrypted. */
-  readonly seal: SnapshotSeal | undefined;
+  readonly seal: SnapshotEncryption | undefined;
 }
 
 /** Encryption parameters of a snapshot. */
-export interface SnapshotSeal {
+export interface SnapshotEncryption {
   readonly key: FileKey;
   readonly pieceBytes: number;
 }
 
 /** Size of the stored data. */
-export function storedDataBytes(dataBytes: number, seal: SnapshotSeal | undefined): number {
+export function storedDataBytes(dataBytes: number, seal: SnapshotEncryption | undefined): number {
   return seal === undefined ? dataBytes : dataBytes + SEAL_BYTES * piecesOf(dataBytes, seal);
 }
 
 /** Number of pieces; at least one. */
-export function piecesOf(dataBytes: number, { pieceBytes }: SnapshotSeal): number {
+export function piecesOf(dataBytes: number, { pieceBytes }: SnapshotEncryption): number {
   return Math.max(1, Math.ceil(dataBytes / pieceBytes));
 }
 
@@ -66,7 +66,7 @@ export function piecesOf(dataBytes: number, { pieceBytes }: SnapshotSeal): numbe
 export function snapshotCipher(
   keys: KeyRing | undefined,
   file: string,
-  { metadata, seal }: { readonly metadata: SnapshotMetadata; readonly seal: SnapshotSeal },
+  { metadata, seal }: { readonly metadata: SnapshotMetadata; readonly seal: SnapshotEncryption },
 ): FileCipher {
   if (keys === undefined) throw wrongKey(file, "the snapshot is encrypted, but no key was given");
   const bound = new Uint8Array(MAGIC.length + 4 + metadataBytes(metadata));
@@ -78,17 +78,17 @@ export function snapshotCipher(
 
 /** Offset of the data of a snapshot with this metadata. */
 export function dataOffsetOf(metadata: SnapshotMetadata): number {
-  return SNAPSHOT_HEAD_BYTES + metadataBytes(metadata);
+  return SNAPSHOT_HEADER_BYTES + metadataBytes(metadata);
 }
 
-export function encodeSnapshotHead(
+export function encodeSnapshotHeader(
   metadata: SnapshotMetadata,
-  data: Pick<SnapshotHead, "dataBytes" | "dataCrc" | "takenAtMs" | "seal">,
+  data: Pick<SnapshotHeader, "dataBytes" | "dataCrc" | "takenAtMs" | "seal">,
 ): Uint8Array {
   const bytes = new Uint8Array(dataOffsetOf(metadata));
   bytes.set(MAGIC);
   writeU32(bytes, 8, VERSION);
-  writeU32(bytes, 12, bytes.byteLength - SNAPSHOT_HEAD_BYTES);
+  writeU32(bytes, 12, bytes.byteLength - SNAPSHOT_HEADER_BYTES);
   writeU64(bytes, 16, data.dataBytes);
   writeU32(bytes, 24, data.dataCrc);
   writeU64(bytes, 32, data.takenAtMs);
@@ -97,23 +97,23 @@ export function encodeSnapshotHead(
     writeU32(bytes, 44, data.seal.pieceBytes);
     bytes.set(data.seal.key.salt, 48);
   }
-  writeMetadata(bytes, SNAPSHOT_HEAD_BYTES, metadata);
+  writeMetadata(bytes, SNAPSHOT_HEADER_BYTES, metadata);
   writeU32(bytes, 28, headCrc(bytes));
   return bytes;
 }
 
 /** Decodes the header. Returns an error message if it is invalid. */
-export function decodeSnapshotHead(front: Uint8Array): SnapshotHead | string {
-  if (front.byteLength < SNAPSHOT_HEAD_BYTES) return "the file is shorter than its header";
+export function decodeSnapshotHeader(front: Uint8Array): SnapshotHeader | string {
+  if (front.byteLength < SNAPSHOT_HEADER_BYTES) return "the file is shorter than its header";
   if (MAGIC.some((byte, at) => front[at] !== byte))
     return "the file does not start with the expected magic bytes";
   const version = readU32(front, 8);
   if (version !== VERSION) return `unknown format version ${version}`;
-  const dataOffset = SNAPSHOT_HEAD_BYTES + readU32(front, 12);
+  const dataOffset = SNAPSHOT_HEADER_BYTES + readU32(front, 12);
   if (dataOffset > front.byteLength) return "the metadata is incomplete";
   const head = front.subarray(0, dataOffset);
   if (readU32(front, 28) !== headCrc(head)) return "the checksum of the header does not match";
-  const metadata = readMetadata(head.subarray(SNAPSHOT_HEAD_BYTES));
+  const metadata = readMetadata(head.subarray(SNAPSHOT_HEADER_BYTES));
   const dataBytes = readU64(front, 16);
   const takenAtMs = readU64(front, 32);
   if (metadata === undefined || dataBytes === undefined || takenAtMs === undefined) {
@@ -123,7 +123,7 @@ export function decodeSnapshotHead(front: Uint8Array): SnapshotHead | string {
   const pieceBytes = readU32(front, 44);
   if (pieceBytes > SNAPSHOT_PIECE_BYTES)
     return `encrypted pieces of ${pieceBytes} bytes exceed the limit`;
-  const key = { id: readU32(front, 40), salt: front.slice(48, SNAPSHOT_HEAD_BYTES) };
+  const key = { id: readU32(front, 40), salt: front.slice(48, SNAPSHOT_HEADER_BYTES) };
   const seal = pieceBytes === 0 ? undefined : { key, pieceBytes };
   return { metadata, dataBytes, dataCrc, dataOffset, takenAtMs, seal };
 }

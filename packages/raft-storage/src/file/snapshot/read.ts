@@ -1,6 +1,6 @@
 import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
-import type { LogPlace } from "../segment/walk.ts";
-import type { SnapshotHead, SnapshotSeal } from "./format.ts";
+import type { LogLocation } from "../segment/walk.ts";
+import type { SnapshotHeader, SnapshotEncryption } from "./format.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
 import type { SnapshotReader } from "../../store.ts";
 import { readFully, type Vfs, type VfsFile, withFile } from "../vfs/vfs.ts";
@@ -10,26 +10,29 @@ import { corrupt, RaftStoreError } from "../../errors.ts";
 import { SNAPSHOT_CHUNK_BYTES } from "../../limits.ts";
 import { snapshotName } from "../names.ts";
 import {
-  decodeSnapshotHead,
+  decodeSnapshotHeader,
   piecesOf,
-  SNAPSHOT_HEAD_BYTES,
+  SNAPSHOT_HEADER_BYTES,
   SNAPSHOT_METADATA_BYTES_MAX,
   snapshotCipher,
   storedDataBytes,
 } from "./format.ts";
 
 /** Reads the header of a snapshot file. Returns undefined if it is invalid. */
-export async function readSnapshotHead(vfs: Vfs, path: string): Promise<SnapshotHead | undefined> {
+export async function readSnapshotHeader(
+  vfs: Vfs,
+  path: string,
+): Promise<SnapshotHeader | undefined> {
   return withFile(vfs.open(path, "read"), async (file) => {
-    const front = await readFully(file, 0, SNAPSHOT_HEAD_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
-    const head = decodeSnapshotHead(front);
+    const front = await readFully(file, 0, SNAPSHOT_HEADER_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
+    const head = decodeSnapshotHeader(front);
     return typeof head === "string" ? undefined : head;
   });
 }
 
 /** Opens the snapshot file that the log refers to. @throws RaftStoreError `corrupt`. */
 export async function openSnapshotFile(
-  { vfs, directory, keys }: LogPlace,
+  { vfs, directory, keys }: LogLocation,
   metadata: Pick<SnapshotMetadata, "index" | "term">,
 ): Promise<SnapshotReader> {
   const path = join(directory, snapshotName(metadata));
@@ -40,7 +43,7 @@ export async function openSnapshotFile(
   try {
     const head = await readHead(file);
     if (head.metadata.index !== metadata.index || head.metadata.term !== metadata.term) {
-      throw corrupt(file.path, SNAPSHOT_HEAD_BYTES, "the file contains a different snapshot");
+      throw corrupt(file.path, SNAPSHOT_HEADER_BYTES, "the file contains a different snapshot");
     }
     const { seal } = head;
     const pieces =
@@ -53,9 +56,9 @@ export async function openSnapshotFile(
   }
 }
 
-async function readHead(file: VfsFile): Promise<SnapshotHead> {
-  const front = await readFully(file, 0, SNAPSHOT_HEAD_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
-  const head = decodeSnapshotHead(front);
+async function readHead(file: VfsFile): Promise<SnapshotHeader> {
+  const front = await readFully(file, 0, SNAPSHOT_HEADER_BYTES + SNAPSHOT_METADATA_BYTES_MAX);
+  const head = decodeSnapshotHeader(front);
   if (typeof head === "string") throw corrupt(file.path, 0, head);
   if ((await file.size()) !== head.dataOffset + storedDataBytes(head.dataBytes, head.seal)) {
     throw corrupt(
@@ -69,7 +72,7 @@ async function readHead(file: VfsFile): Promise<SnapshotHead> {
 
 function readerOf(
   file: VfsFile,
-  head: SnapshotHead,
+  head: SnapshotHeader,
   chunks: AsyncIterable<Uint8Array>,
 ): SnapshotReader {
   let closed: Promise<void> | undefined;
@@ -82,7 +85,7 @@ function readerOf(
 }
 
 // Streams an unencrypted snapshot. The last chunk is yielded only after the overall checksum is verified.
-async function* readChunks(file: VfsFile, head: SnapshotHead): AsyncGenerator<Uint8Array> {
+async function* readChunks(file: VfsFile, head: SnapshotHeader): AsyncGenerator<Uint8Array> {
   let crc = 0;
   for (let done = 0; done < head.dataBytes;) {
     const wanted = Math.min(SNAPSHOT_CHUNK_BYTES, head.dataBytes - done);
@@ -100,8 +103,8 @@ async function* readChunks(file: VfsFile, head: SnapshotHead): AsyncGenerator<Ui
 // Streams an encrypted snapshot. Each piece is authenticated before it is yielded, and the final one must be marked as final.
 async function* readPieces(
   file: VfsFile,
-  head: SnapshotHead,
-  sealed: { readonly seal: SnapshotSeal; readonly cipher: FileCipher },
+  head: SnapshotHeader,
+  sealed: { readonly seal: SnapshotEncryption; readonly cipher: FileCipher },
 ): AsyncGenerator<Uint8Array> {
   const count = piecesOf(head.dataBytes, sealed.seal);
   const pieceBytes = sealed.seal.pieceBytes + SEAL_BYTES;

@@ -9,13 +9,18 @@ import type { FileCipher } from "../keys/cipher.ts";
 import type { KeyRing } from "../keys/key-ring.ts";
 import { temporaryName } from "../names.ts";
 import { type Vfs, type VfsFile, writeFully } from "../vfs/vfs.ts";
-import { dataOffsetOf, encodeSnapshotHead, snapshotCipher, type SnapshotSeal } from "./format.ts";
+import {
+  dataOffsetOf,
+  encodeSnapshotHeader,
+  snapshotCipher,
+  type SnapshotEncryption,
+} from "./format.ts";
 
 const NOTHING = new Uint8Array(0);
 
 /** Splits a snapshot into pieces and encrypts them in order. */
 class PieceSealer {
-  readonly seal: SnapshotSeal;
+  readonly seal: SnapshotEncryption;
   readonly #cipher: FileCipher;
   readonly #piece = new Uint8Array(SNAPSHOT_PIECE_BYTES);
   #filled = 0;
@@ -57,7 +62,7 @@ class PieceSealer {
 }
 
 /** Directory, keys and clock for snapshots. */
-export interface SnapshotPlace {
+export interface SnapshotLocation {
   readonly vfs: Vfs;
   readonly directory: string;
   readonly nowMs: () => number;
@@ -69,7 +74,7 @@ export interface SnapshotPlace {
 export class SnapshotWriter implements StageSink {
   readonly name: string;
   readonly metadata: SnapshotMetadata;
-  readonly #place: SnapshotPlace;
+  readonly #place: SnapshotLocation;
   readonly #file: VfsFile;
   readonly #sealer: PieceSealer | undefined;
   #unsyncedBytes = 0;
@@ -80,7 +85,7 @@ export class SnapshotWriter implements StageSink {
   crc32 = 0;
 
   private constructor(
-    place: SnapshotPlace,
+    place: SnapshotLocation,
     file: VfsFile,
     about: { name: string; metadata: SnapshotMetadata },
   ) {
@@ -92,7 +97,10 @@ export class SnapshotWriter implements StageSink {
     this.#sealer = keys === undefined ? undefined : new PieceSealer(keys, about);
   }
 
-  static async create(place: SnapshotPlace, metadata: SnapshotMetadata): Promise<SnapshotWriter> {
+  static async create(
+    place: SnapshotLocation,
+    metadata: SnapshotMetadata,
+  ): Promise<SnapshotWriter> {
     const name = temporaryName("snapshot", randomUUID());
     const file = await place.vfs.open(join(place.directory, name), "create");
     return new SnapshotWriter(place, file, { name, metadata });
@@ -113,7 +121,7 @@ export class SnapshotWriter implements StageSink {
 
   async finish(): Promise<void> {
     if (this.#sealer !== undefined) await this.#store(this.#sealer.last());
-    const head = encodeSnapshotHead(this.metadata, {
+    const head = encodeSnapshotHeader(this.metadata, {
       dataBytes: this.byteLength,
       dataCrc: this.#storedCrc,
       takenAtMs: this.#place.nowMs(),

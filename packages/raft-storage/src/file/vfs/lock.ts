@@ -56,7 +56,7 @@ function closeSocket(server: Server | undefined): Promise<void> {
 }
 
 async function takeFile(file: string, directory: string): Promise<void> {
-  const own = `${process.pid} ${await startOf(process.pid)}\n`;
+  const own = `${process.pid} ${await readProcessStartTime(process.pid)}\n`;
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     try {
       await writeFile(file, own, { flag: "wx", mode: 0o600 });
@@ -97,11 +97,11 @@ async function isAlive(holder: Holder): Promise<boolean> {
   } catch (error) {
     return systemCode(error) === "EPERM";
   }
-  return (await startOf(holder.pid)) === holder.start;
+  return (await readProcessStartTime(holder.pid)) === holder.start;
 }
 
 // Field 22 of /proc/<pid>/stat: start time of the process in ticks since boot. Detects a reused pid.
-async function startOf(pid: number): Promise<string> {
+async function readProcessStartTime(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
   return text.slice(text.lastIndexOf(")") + 2).split(" ")[19] ?? "unknown";
 }

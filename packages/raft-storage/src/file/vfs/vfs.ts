@@ -122,7 +122,7 @@ export async function fillWithZeros(file: VfsFile, start: number, end: number): 
 }
 
 /** Reads and rewrites the range from `start` to `end`. */
-export async function writeAgain(file: VfsFile, start: number, end: number): Promise<void> {
+export async function rewriteRange(file: VfsFile, start: number, end: number): Promise<void> {
   for (let offset = start; offset < end; offset += CHUNK_BYTES) {
     const bytes = await readFully(file, offset, Math.min(CHUNK_BYTES, end - offset));
     await writeFully(file, bytes, offset);
@@ -164,7 +164,7 @@ export function systemCode(error: unknown): string | undefined {
 
 /** Describes an error of the file system for users. Leaves out its path, which may be a random temporary name. */
 export function reasonOf(error: unknown): string {
-  if (isNoRoom(error)) return "the disk is full";
+  if (isOutOfSpace(error)) return "the disk is full";
   const code = systemCode(error);
   if (code === "EROFS") return "the file system is read-only";
   if (code === "EACCES" || code === "EPERM") return "permission denied";
@@ -174,7 +174,7 @@ export function reasonOf(error: unknown): string {
 }
 
 /** Whether an error means that the disk, the quota or the maximum file size is exhausted. */
-export function isNoRoom(error: unknown): boolean {
+export function isOutOfSpace(error: unknown): boolean {
   const code = systemCode(error);
   return code === "ENOSPC" || code === "EDQUOT" || code === "EFBIG";
 }

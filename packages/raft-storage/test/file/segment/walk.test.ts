@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { recover } from "../../../src/file/recovery.ts";
 import { padded } from "../../../src/file/segment/format.ts";
-import { entriesOf, holds } from "../../../src/testing/case.ts";
+import { entriesOf, assertEntries } from "../../../src/testing/case.ts";
 import { createFaultVfs } from "../../../src/testing/index.ts";
 import { randomOf } from "../../../src/testing/seeded.ts";
 import { endOf, openOn, read, replace, segmentAt } from "../../regressions/disk-image.ts";
@@ -28,6 +28,6 @@ it("reports no damage when the writer repeatedly overtakes the reader", async ()
     return vfs.open(name, mode);
   };
   const { state } = await recover({ vfs: { ...vfs, open }, directory: "/raft" });
-  holds(state, entriesOf(1, 9));
+  assertEntries(state, entriesOf(1, 9));
   expect(images).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
 import { createNodeVfs, openFileStore, type Vfs, type VfsFile } from "../../../src/file/index.ts";
-import { entriesOf, entryAt, refuses } from "../../../src/testing/case.ts";
+import { entriesOf, entryAt, assertRejects } from "../../../src/testing/case.ts";
 import { failedSync } from "../../../src/file/vfs/vfs.ts";
 import { UNWRITTEN_BYTES_MAX } from "../../../src/limits.ts";
 import { SystemError } from "../../../src/testing/system-error.ts";
@@ -72,7 +72,7 @@ it("continues after a full disk, with blocking and with background calls", () =>
     await store.append({ entries: [entryAt(1)], sync: true });
     await store.append({ entries: [entryAt(2)], sync: false });
     full = true;
-    await refuses("disk-full", store.append({ entries: [entryAt(3)], sync: true }));
+    await assertRejects("disk-full", store.append({ entries: [entryAt(3)], sync: true }));
     await store.append({ entries: [entryAt(3, 2)], sync: true });
     await store.close();
     await reopenedHolds(directory, [entryAt(1), entryAt(2), entryAt(3, 2)]);
@@ -89,9 +89,9 @@ it("fails permanently after a sync that failed at once", () =>
     await store.append({ entries: [entryAt(1)], sync: true });
     failing = true;
     const calls = [2, 3].map((index) => store.append({ entries: [entryAt(index)], sync: true }));
-    for (const call of calls) await refuses("failed", call);
+    for (const call of calls) await assertRejects("failed", call);
     failing = false;
-    await refuses("failed", store.append({ entries: [entryAt(2)], sync: true }));
+    await assertRejects("failed", store.append({ entries: [entryAt(2)], sync: true }));
     await store.close();
   }));
 

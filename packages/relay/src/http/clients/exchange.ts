@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from "node:stream";
 import { LINGER_MS, READER_TIMEOUT_MS } from "../../limits.ts";
-import type { Answer } from "../answers.ts";
+import type { LocalResponse } from "../local-responses.ts";
 import type { FailureLog } from "../failure-log.ts";
 import { type Fields, toHttp1 } from "../fields.ts";
 import type { RouteCounters } from "../route-counters.ts";
@@ -9,7 +9,7 @@ import type { Client, Origin } from "./client.ts";
 import type { RawRequest } from "./request.ts";
 
 /** The head of a response. */
-export interface Head {
+export interface ResponseHead {
   readonly status: number;
   readonly fields: Fields;
   /** The value of `content-length`. */
@@ -60,7 +60,7 @@ export abstract class Exchange {
   abstract flush(): void;
   /** Ends the exchange so that the client sees a failure. */
   abstract abort(): void;
-  protected abstract sendHead(head: Head): void;
+  protected abstract sendHead(head: ResponseHead): void;
   protected abstract sendBody(chunk: Buffer): boolean;
   protected abstract sendEnd(trailers: Fields | undefined): void;
   /** Whether the whole response has been handed to the system. */
@@ -74,7 +74,7 @@ export abstract class Exchange {
   }
 
   /** @throws if Node refuses a field. */
-  start(head: Head): void {
+  start(head: ResponseHead): void {
     if (this.state !== "waiting") return;
     this.sendHead(head);
     this.#started(head.status);
@@ -97,7 +97,11 @@ export abstract class Exchange {
   }
 
   /** Sends a response of the relay itself. Aborts the exchange if another response has begun. `cause` and `target` are for the log. */
-  answer({ status, text, field }: Answer, cause: string = text.trim(), target?: string): void {
+  respond(
+    { status, text, field }: LocalResponse,
+    cause: string = text.trim(),
+    target?: string,
+  ): void {
     if (this.state === "closed") return;
     if (status >= 500) this.#log(this.state === "waiting" ? status : "aborted", cause, target);
     if (this.state !== "waiting") {

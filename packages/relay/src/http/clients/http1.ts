@@ -1,10 +1,10 @@
 import { createServer, IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { HEAD_BYTES_MAX, PIPELINED_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
-import { type Answer, REFUSALS } from "../answers.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import { carriesHttp, type Fields, toHttp1 } from "../fields.ts";
 import type { Client } from "./client.ts";
-import { Exchange, type Head } from "./exchange.ts";
+import { Exchange, type ResponseHead } from "./exchange.ts";
 import { bytesOf, type RawRequest } from "./request.ts";
 
 /** Returns a function that reads HTTP/1.1 from a client, and passes on its requests one after the other. */
@@ -82,7 +82,7 @@ interface ParserError extends NodeJS.ErrnoException {
   readonly rawPacket?: Buffer;
 }
 
-function refusalOf({ code, rawPacket }: ParserError): Answer {
+function refusalOf({ code, rawPacket }: ParserError): LocalResponse {
   if (code === "HPE_HEADER_OVERFLOW") return REFUSALS.largeHead;
   if (code === "HPE_INVALID_URL") return REFUSALS.badTarget;
   // Node's parser knows a fixed list of methods.
@@ -164,7 +164,7 @@ class Http1Exchange extends Exchange {
     this.close();
   }
 
-  protected override sendHead({ status, fields, length }: Head): void {
+  protected override sendHead({ status, fields, length }: ResponseHead): void {
     if (this.client.isClosing) this.#response.shouldKeepAlive = false;
     // The length comes last: after it, Node changes the encoding of `content-disposition`.
     const all = length === undefined ? fields : [...fields, ["Content-Length", String(length)]];

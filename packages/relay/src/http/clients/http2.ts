@@ -7,7 +7,7 @@ import {
 import { BUFFER_BYTES_MAX, HEAD_BYTES_MAX, STREAMS_MAX } from "../../limits.ts";
 import { type Fields, toHttp2 } from "../fields.ts";
 import type { Client } from "./client.ts";
-import { Exchange, type Head } from "./exchange.ts";
+import { Exchange, type ResponseHead } from "./exchange.ts";
 import type { RawRequest } from "./request.ts";
 
 /** HTTP/2 adds this to the size of each field. */
@@ -118,7 +118,7 @@ class Http2Exchange extends Exchange {
     return !this.body.closed && !this.body.destroyed;
   }
 
-  protected override sendHead({ status, fields, length, rest }: Head): void {
+  protected override sendHead({ status, fields, length, rest }: ResponseHead): void {
     if (!this.#isOpen) return;
     const headers = toHttp2(fields);
     // Node refuses a higher status, which clients must take for a server's error anyway.

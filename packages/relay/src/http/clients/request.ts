@@ -1,5 +1,5 @@
 import { HEAD_BYTES_MAX, HEAD_FIELDS_MAX } from "../../limits.ts";
-import { type Answer, REFUSALS } from "../answers.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import { type Fields, isForwarded, isToken, withoutNamed } from "../fields.ts";
 
 /** The head of a request as Node has parsed it. */
@@ -54,7 +54,7 @@ const READ: ReadonlySet<string> = new Set(READ_FIELDS);
 type Read = Map<(typeof READ_FIELDS)[number], string>;
 
 /** Validates a request. Returns an error response if it is invalid or contradictory. */
-export function readRequest(raw: RawRequest): Request | Answer {
+export function readRequest(raw: RawRequest): Request | LocalResponse {
   const { method, rawHeaders } = raw;
   if (isTooLarge(rawHeaders)) return REFUSALS.largeHead;
   const { fields, read } = sortFields(rawHeaders);

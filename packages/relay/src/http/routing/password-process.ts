@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { constants, getPriority, setPriority } from "node:os";
-import { ANSWER_TIMEOUT_MS, WRONG_PASSWORDS_CPU_SHARE } from "../../limits.ts";
+import { PROCESS_RESPONSE_TIMEOUT_MS, WRONG_PASSWORDS_CPU_SHARE } from "../../limits.ts";
 
 /** The process ends after this time without a check. */
 const IDLE_MS = 60_000;
 
-interface Question {
+interface PasswordCheck {
   readonly password: string;
   readonly hash: string;
   /** False if the hash is that of another user: an unknown name must take as long as a known one. */
@@ -24,8 +24,8 @@ export class PasswordProcess {
   }
 
   /** Resolves with `undefined` if the process has failed. Calls must not overlap. */
-  async compare(question: Question): Promise<boolean | undefined> {
-    this.#stopAfter(ANSWER_TIMEOUT_MS);
+  async compare(question: PasswordCheck): Promise<boolean | undefined> {
+    this.#stopAfter(PROCESS_RESPONSE_TIMEOUT_MS);
     const isRight = await new Promise<boolean | undefined>((resolve) => {
       this.#settle = resolve;
       if (this.#child === undefined) this.#start(question);
@@ -35,7 +35,7 @@ export class PasswordProcess {
     return isRight;
   }
 
-  #start(question: Question): void {
+  #start(question: PasswordCheck): void {
     const [program, ...args] = this.#command;
     const child = spawn(program, args, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     const end = (): void => {
@@ -71,7 +71,7 @@ export async function runPasswordProcess(): Promise<void> {
     process.send?.(message, undefined, {}, () => undefined);
   };
   let restsUntilMs = 0;
-  const answer = ({ password, hash, isKnown }: Question): void => {
+  const answer = ({ password, hash, isKnown }: PasswordCheck): void => {
     const before = process.cpuUsage();
     const isRight = compareSync(password, hash) && isKnown;
     const usedMs = process.cpuUsage(before).user / 1_000;
@@ -79,7 +79,7 @@ export async function runPasswordProcess(): Promise<void> {
     reply(isRight);
   };
   setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
-  process.on("message", (question: Question) => {
+  process.on("message", (question: PasswordCheck) => {
     setTimeout(answer, Math.max(0, restsUntilMs - performance.now()), question);
   });
   reply("started");

@@ -1,19 +1,19 @@
 import { createHash, randomBytes } from "node:crypto";
 import type { Route } from "../../http-types.ts";
 import { BCRYPT_COST_MAX, KNOWN_PASSWORDS_MAX, PASSWORD_CHECKS_MAX } from "../../limits.ts";
-import { type Answer, REFUSALS } from "../answers.ts";
-import { Quota } from "../shares.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
+import { Quota } from "../fair-share.ts";
 import type { PasswordProcess } from "./password-process.ts";
 
 /** The refusal, or `undefined` if the password is right. */
-type Verdict = Answer | undefined;
+type AuthResult = LocalResponse | undefined;
 
 /** The users of one route. Digests of the field `authorization` stand for passwords. */
 interface Users {
   readonly htpasswd: string;
   readonly hashes: ReadonlyMap<string, string>;
   readonly right: Set<string>;
-  readonly pending: Map<string, Promise<Verdict>>;
+  readonly pending: Map<string, Promise<AuthResult>>;
   /** The route's latest check. Each route has at most one in the shared queue, so routes are served round-robin. */
   last: Promise<unknown>;
 }
@@ -22,7 +22,7 @@ const LINE = /^([^#:][^:]*):(\$2[aby]\$(\d\d)\$[\d./A-Za-z]{53})$/;
 const BCRYPT_COST_MIN = 4;
 
 /** Checks basic authentication. A correct password is compared with its hash only once. */
-export class Passwords {
+export class BasicAuthenticator {
   readonly #process: Pick<PasswordProcess, "compare">;
   readonly #byRoute = new Map<string, Users>();
   readonly #waiting = new Quota(PASSWORD_CHECKS_MAX, 4);
@@ -37,7 +37,7 @@ export class Passwords {
     this.#byRoute.delete(routeId);
   }
 
-  check(route: Route, authorization: string, client: string): Verdict | Promise<Verdict> {
+  check(route: Route, authorization: string, client: string): AuthResult | Promise<AuthResult> {
     const users = this.#usersOf(route);
     const digest = createHash("sha256").update(this.#salt).update(authorization).digest("base64");
     if (users.right.has(digest)) return undefined;

@@ -11,7 +11,7 @@ export function strictSegments(path: string): string[] {
 }
 
 /** The segments as the most lenient servers parse them, which strip path parameters either before or after decoding. */
-function looseReadings(path: string): string[][] {
+function lenientInterpretations(path: string): string[][] {
   const variants = path.includes(";") ? [path, withoutParameters(path)] : [path];
   return variants.map((variant) =>
     withoutParameters(decode(decode(variant)))
@@ -22,13 +22,13 @@ function looseReadings(path: string): string[][] {
   );
 }
 
-/** The form in which the path of a route is compared with {@link possibleReadings}. */
-export function plainestReading(path: string): string[] {
-  return folded(looseReadings(path)[0] ?? []);
+/** The form in which the path of a route is compared with {@link possibleInterpretations}. */
+export function canonicalSegments(path: string): string[] {
+  return folded(lenientInterpretations(path)[0] ?? []);
 }
 
 /** All ways in which a backend might interpret a path: the lenient ones, and those of a backend that parses it as a URL, before or after decoding. Such a backend reads `x` in `//x/admin` as a host name, and ends the path at `?` or `#`. `undefined` if the path is too complex to check. */
-export function possibleReadings(path: string): string[][] | undefined {
+export function possibleInterpretations(path: string): string[][] | undefined {
   if (path.length > ENCODED_PATH_BYTES_MAX && /[%;\\\u0080-\u00FF]|^\/\//.test(path))
     return undefined;
   const spellings = new Set([path, decode(path), decode(decode(path))]);
@@ -37,7 +37,7 @@ export function possibleReadings(path: string): string[][] | undefined {
     // Some parsers take `\` for `/`, and skip further slashes before the host name.
     return [cut, cut.replace(/^\/\/[^/]*/, ""), cut.replace(/^[/\\]{2,}[^/\\]*/, "")];
   });
-  return [...new Set([path, ...asAddresses])].flatMap(looseReadings).map(folded);
+  return [...new Set([path, ...asAddresses])].flatMap(lenientInterpretations).map(folded);
 }
 
 /** Normalizes segments. Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
@@ -55,7 +55,7 @@ function folded(segments: readonly string[]): string[] {
 /** Whether some server would leave the path's folder, or cut the path off. Browsers and `curl` never send such a path. */
 export function isUnsafe(path: string): boolean {
   if (!/%|[/\\]\./.test(path)) return false;
-  return looseReadings(path).some((segments) =>
+  return lenientInterpretations(path).some((segments) =>
     segments.some((segment) => segment === "." || segment === ".." || segment.includes("\0")),
   );
 }

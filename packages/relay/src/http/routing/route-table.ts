@@ -1,5 +1,5 @@
 import type { Route } from "../../http-types.ts";
-import { isUnsafe, plainestReading, possibleReadings, strictSegments } from "./paths.ts";
+import { isUnsafe, canonicalSegments, possibleInterpretations, strictSegments } from "./paths.ts";
 
 /** The routes with one prefix, and those below it by their next segment. */
 interface Branch {
@@ -69,7 +69,7 @@ export class RouteTable {
     const isClear = (segments: readonly string[]): boolean =>
       !segments.includes("..") &&
       branchesOn(guarded, segments).every(({ routes }) => routes.every(isPassed));
-    return possibleReadings(path)?.every(isClear) === true ? route : "unclear";
+    return possibleInterpretations(path)?.every(isClear) === true ? route : "unclear";
   }
 
   #siteOf(host: string): Site | undefined {
@@ -83,7 +83,7 @@ function treesOf(routes: Iterable<Route>): Trees {
     const path = Buffer.from(route.path ?? "/").toString("latin1");
     const segments = strictSegments(path).filter((segment) => segment !== "");
     insert(trees.strict, segments, route);
-    if (route.htpasswd !== undefined) insert(trees.guarded, plainestReading(path), route);
+    if (route.htpasswd !== undefined) insert(trees.guarded, canonicalSegments(path), route);
   }
   return trees;
 }

@@ -2,21 +2,21 @@ import type { Balancer } from "../../forward/balancer.ts";
 import type { Route, RouteStats } from "../../http-types.ts";
 import { changedIds, type Model } from "../../model.ts";
 import type { RelayChange } from "../../types.ts";
-import { type Answer, REFUSALS } from "../answers.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import type { Capacity } from "../capacity.ts";
 import type { Origin } from "../clients/client.ts";
 import type { Exchange } from "../clients/exchange.ts";
 import { type RawRequest, readRequest, type Request } from "../clients/request.ts";
 import type { FailureLog } from "../failure-log.ts";
 import { RouteCounters } from "../route-counters.ts";
-import { Quota } from "../shares.ts";
-import { Call } from "../targets/call.ts";
-import { Connections } from "../targets/connections.ts";
+import { Quota } from "../fair-share.ts";
+import { UpstreamRequest } from "../targets/upstream-request.ts";
+import { ConnectionPool } from "../targets/connection-pool.ts";
 import { HeldRequests } from "../targets/held-requests.ts";
 import { Certificates } from "./certificates.ts";
 import { originOf } from "./origin.ts";
 import { PasswordProcess } from "./password-process.ts";
-import { Passwords } from "./passwords.ts";
+import { BasicAuthenticator } from "./passwords.ts";
 import { RouteTable } from "./route-table.ts";
 
 export interface RouterOptions {
@@ -41,26 +41,26 @@ const NOT_CACHED = ["cache-control", "no-store"] as const;
 
 /** Responds to each request, or passes it to a target. */
 export class Router {
-  readonly connections: Connections;
+  readonly connections: ConnectionPool;
   readonly certificates: Certificates;
   healthChecksTotal = 0;
   readonly #held: HeldRequests;
   readonly #options: RouterOptions;
   readonly #table = new RouteTable();
   readonly #counters = new Map<string, RouteCounters>();
-  readonly #passwords: Passwords;
+  readonly #passwords: BasicAuthenticator;
   readonly #requests: Quota;
 
   constructor(options: RouterOptions) {
     this.#options = options;
-    this.connections = new Connections(options.balancer, options.model.targets);
+    this.connections = new ConnectionPool(options.balancer, options.model.targets);
     this.certificates = new Certificates(options.model.certificates);
     this.#held = new HeldRequests(
       options.model.routes,
       options.balancer.pools,
       options.capacity.heldBytes,
     );
-    this.#passwords = new Passwords(new PasswordProcess(options.command));
+    this.#passwords = new BasicAuthenticator(new PasswordProcess(options.command));
     this.#requests = new Quota(options.capacity.requests, 2);
   }
 
@@ -91,7 +91,7 @@ export class Router {
     if (pathOf(raw.target) === HEALTH_PATH) {
       // A node delays its shutdown once a load balancer polls its health check. A one-off probe must not trigger that.
       if (raw.target !== `${HEALTH_PATH}?once`) this.healthChecksTotal++;
-      exchange.answer(this.#health());
+      exchange.respond(this.#health());
       return;
     }
     exchange.origin = originOf(exchange.client, raw.rawHeaders, this.#options.model.proxies);
@@ -99,11 +99,11 @@ export class Router {
     const route = "status" in request ? request : this.#find(exchange, request);
     const counters = this.#countersOf("id" in route ? route.id : "");
     exchange.track(raw, counters, this.#options.failures);
-    if ("status" in route) exchange.answer(route);
+    if ("status" in route) exchange.respond(route);
     else this.#serve(exchange, request as Request, route, counters);
   }
 
-  #health(): Answer {
+  #health(): LocalResponse {
     const { model, closeClients } = this.#options;
     // A load balancer moves only new connections to other hosts.
     if (model.isDraining) closeClients();
@@ -122,7 +122,7 @@ export class Router {
     return this.#table.has(host) && this.certificates.covers(serverName, host);
   }
 
-  #find(exchange: Exchange, { host, target }: Request): Route | Answer {
+  #find(exchange: Exchange, { host, target }: Request): Route | LocalResponse {
     if (!this.#mayAskFor(exchange, host)) return REFUSALS.otherName;
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
@@ -140,16 +140,16 @@ export class Router {
       (route.htpasswd === undefined
         ? undefined
         : this.#passwords.check(route, request.authorization ?? "", network));
-    const proceed = (answer: Answer | undefined): void => {
+    const proceed = (answer: LocalResponse | undefined): void => {
       if (exchange.state !== "waiting") return;
-      if (answer !== undefined) exchange.answer(answer);
+      if (answer !== undefined) exchange.respond(answer);
       else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity))
-        exchange.answer(REFUSALS.largeBody);
-      else if (!this.#requests.take(route.id, network)) exchange.answer(REFUSALS.busy);
+        exchange.respond(REFUSALS.largeBody);
+      else if (!this.#requests.take(route.id, network)) exchange.respond(REFUSALS.busy);
       else {
         const onClose = (): void => this.#requests.release(route.id, network);
         const { connections } = this;
-        new Call({
+        new UpstreamRequest({
           exchange,
           request,
           route,
@@ -166,7 +166,7 @@ export class Router {
     else proceed(verdict);
   }
 
-  #redirectOf(exchange: Exchange, request: Request, route: Route): Answer | undefined {
+  #redirectOf(exchange: Exchange, request: Request, route: Route): LocalResponse | undefined {
     const { host, target } = request;
     const isPlain = exchange.origin.scheme === "http";
     const { isForwarded = false } = exchange.origin;
@@ -207,6 +207,6 @@ function pathOf(target: string): string {
   return end < 0 ? target : target.slice(0, end);
 }
 
-function redirect(location: string): Answer {
+function redirect(location: string): LocalResponse {
   return { status: 308, text: "", field: ["location", location] };
 }

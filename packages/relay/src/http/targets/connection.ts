@@ -1,14 +1,14 @@
 import type { Duplex } from "node:stream";
-import type { Head } from "../clients/exchange.ts";
+import type { ResponseHead } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import type { Fields } from "../fields.ts";
 
 /** Gets the response to a request. Nothing follows `onEnd`, `onUpgrade` or `onFailure`. */
-export interface Receiver {
+export interface ResponseReceiver {
   /** A response with status 1xx, other than 100 and 101. */
   onInterim(status: number, fields: Fields): void;
-  onHead(head: Head): void;
-  /** Returns false if the rest should wait for {@link Sender.resume}. */
+  onHead(head: ResponseHead): void;
+  /** Returns false if the rest should wait for {@link RequestSender.resume}. */
   onBody(chunk: Buffer): boolean;
   /** The head has arrived without any of the body. */
   onPause(): void;
@@ -21,8 +21,8 @@ export interface Receiver {
 }
 
 /** A request on its way to a target. */
-export interface Sender {
-  /** Returns false if the rest should wait for {@link Receiver.onTargetDrain}. */
+export interface RequestSender {
+  /** Returns false if the rest should wait for {@link ResponseReceiver.onTargetDrain}. */
   sendBody(chunk: Buffer): boolean;
   sendEnd(): void;
   resumeAnswer(): void;
@@ -35,14 +35,14 @@ export interface Connection {
   /** When its last request ended, as of `performance.now()`. `undefined` while it has one. */
   readonly idleSinceMs: number | undefined;
   /** Whether it can take another request now. */
-  readonly hasRoom: boolean;
-  send(request: Request, receiver: Receiver, upgradeTo: string | undefined): Sender;
+  readonly hasCapacity: boolean;
+  send(request: Request, receiver: ResponseReceiver, upgradeTo: string | undefined): RequestSender;
   /** Closes it after the requests that are in flight. */
   close(): void;
 }
 
 /** A pool of keep-alive connections. */
-export interface Keeper {
+export interface KeepAlivePool {
   /** Offers a connection that can take another request. */
   offer(connection: Connection): void;
   forget(connection: Connection): void;

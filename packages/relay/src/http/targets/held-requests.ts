@@ -10,13 +10,13 @@ import {
   UNREACHABLE_WAIT_MS,
 } from "../../limits.ts";
 import type { Target } from "../../types.ts";
-import { type Answer, REFUSALS } from "../answers.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
 import type { Request } from "../clients/request.ts";
 import type { RouteCounters } from "../route-counters.ts";
-import { Quota } from "../shares.ts";
+import { Quota } from "../fair-share.ts";
 
 /** A request that is queued because it has no target, or because others are queued ahead of it. Its body stays unread, so the client can send at most one buffer. */
-export interface Waiter {
+export interface HeldRequest {
   /** Its route, as it was when the request arrived. */
   readonly route: Route;
   readonly request: Request;
@@ -30,19 +30,19 @@ export interface Waiter {
   /** The targets that it could not reach. A target that has been changed since then is another object, and is tried again. */
   readonly tried: readonly Target[];
   /** The response to send if no target becomes available. */
-  readonly failure: Answer;
+  readonly failure: LocalResponse;
   /** For how long it has been connecting to a target. 0 if it is not. */
   connectingMs(): number;
   resume(pool: string): void;
-  refuse(answer: Answer): void;
+  refuse(answer: LocalResponse): void;
 }
 
 /** The held requests of one route. */
-interface Line {
+interface RouteQueue {
   /** The oldest first. */
-  readonly waiting: Set<Waiter>;
+  readonly waiting: Set<HeldRequest>;
   /** Those that were sent to a target, and have no response yet. */
-  readonly released: Set<Waiter>;
+  readonly released: Set<HeldRequest>;
   /** The limit on released requests. It grows over time, so that slow requests cannot block the rest. */
   releasedMax: number;
 }
@@ -54,7 +54,7 @@ interface Line {
 export class HeldRequests {
   readonly #routes: ReadonlyMap<string, Route>;
   readonly #pools: Pools;
-  readonly #lines = new Map<string, Line>();
+  readonly #lines = new Map<string, RouteQueue>();
   readonly #bytes: Quota;
 
   constructor(routes: ReadonlyMap<string, Route>, pools: Pools, bytesMax: () => number) {
@@ -64,12 +64,12 @@ export class HeldRequests {
   }
 
   /** Whether new requests for the route must queue, even if it has a target. */
-  hasLine(routeId: string): boolean {
+  hasQueue(routeId: string): boolean {
     return (this.#lines.get(routeId)?.waiting.size ?? 0) > 0;
   }
 
   /** Queues the request. If the queue is full, forwards or rejects it immediately. */
-  add(waiter: Waiter): void {
+  add(waiter: HeldRequest): void {
     const { counters } = waiter;
     const routeId = waiter.route.id;
     const pool = this.#poolFor(waiter);
@@ -92,7 +92,7 @@ export class HeldRequests {
   }
 
   /** Dequeues a request. Call it when the request has a response, has ended, or must be queued again. */
-  remove(waiter: Waiter): void {
+  remove(waiter: HeldRequest): void {
     const line = this.#lines.get(waiter.route.id);
     if (line === undefined) return;
     this.#end(line, waiter, "abandoned");
@@ -116,7 +116,7 @@ export class HeldRequests {
     }
   }
 
-  #endIfLate(line: Line, waiter: Waiter): void {
+  #endIfLate(line: RouteQueue, waiter: HeldRequest): void {
     const pool = this.#poolFor(waiter);
     if (pool !== undefined) {
       if (performance.now() - waiter.sinceMs >= holdMsOf(waiter.route))
@@ -127,7 +127,7 @@ export class HeldRequests {
     }
   }
 
-  #release(routeId: string, line: Line): void {
+  #release(routeId: string, line: RouteQueue): void {
     if (this.#pools.sizeOf(poolOf(this.#routes.get(routeId))) === 0) return;
     for (const waiter of line.waiting) {
       if (line.released.size >= line.releasedMax) return;
@@ -136,7 +136,7 @@ export class HeldRequests {
     }
   }
 
-  #send(line: Line, waiter: Waiter, pool: string): void {
+  #send(line: RouteQueue, waiter: HeldRequest, pool: string): void {
     this.#end(line, waiter, "released");
     line.released.add(waiter);
     // A request that fails immediately would return to the queue during the caller's loop.
@@ -144,12 +144,12 @@ export class HeldRequests {
   }
 
   /** The current pool of the route, if it has a target for the request. */
-  #poolFor(waiter: Waiter): string | undefined {
+  #poolFor(waiter: HeldRequest): string | undefined {
     const name = poolOf(this.#routeOf(waiter));
     return this.#pools.hasTarget(name, waiter.tried) ? name.pool : undefined;
   }
 
-  #mayWait(waiter: Waiter): boolean {
+  #mayWait(waiter: HeldRequest): boolean {
     const route = this.#routeOf(waiter);
     if (route?.pool === undefined) return false;
     const holdMs = holdMsOf(route);
@@ -162,12 +162,12 @@ export class HeldRequests {
   }
 
   /** The current route. `undefined` if it is gone, or if the request was admitted under another password or protocol. */
-  #routeOf({ route }: Waiter): Route | undefined {
+  #routeOf({ route }: HeldRequest): Route | undefined {
     const now = this.#routes.get(route.id);
     return now?.htpasswd === route.htpasswd && now?.protocol === route.protocol ? now : undefined;
   }
 
-  #end({ waiting }: Line, waiter: Waiter, end: keyof HoldCounts): void {
+  #end({ waiting }: RouteQueue, waiter: HeldRequest, end: keyof HoldCounts): void {
     if (!waiting.delete(waiter)) return;
     this.#bytes.release(waiter.route.id, waiter.client, bytesOf(waiter));
     waiter.counters.held--;
@@ -183,7 +183,7 @@ function poolOf(route: Route | undefined): { readonly protocol: "tcp"; readonly 
   return { protocol: "tcp", pool: route?.pool ?? "" };
 }
 
-function bytesOf({ request, windowBytes }: Waiter): number {
+function bytesOf({ request, windowBytes }: HeldRequest): number {
   const { target, fields, bodyBytes = Infinity } = request;
   const head = fields.reduce((sum, [name, value]) => sum + name.length + value.length, 0);
   const body = Math.min(bodyBytes, BUFFER_BYTES_MAX) + Math.min(bodyBytes, windowBytes);

@@ -1,10 +1,10 @@
 import { messageOf } from "../../errors.ts";
 import { Stream } from "../../forward/stream.ts";
-import type { Head } from "../clients/exchange.ts";
+import type { ResponseHead } from "../clients/exchange.ts";
 import type { Request } from "../clients/request.ts";
 import { carriesHttp, type Fields } from "../fields.ts";
-import { type AnswerParts, AnswerReader } from "./answer-reader.ts";
-import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
+import { type ResponseParserCallbacks, ResponseParser } from "./response-parser.ts";
+import type { Connection, KeepAlivePool, ResponseReceiver, RequestSender } from "./connection.ts";
 import { toDuplex } from "./duplex-stream.ts";
 
 /** Methods for which some servers require Content-Length, even without a body. */
@@ -14,8 +14,8 @@ const LAST_CHUNK = Buffer.from("0\r\n\r\n");
 
 /** The request that a connection carries. */
 interface Current {
-  readonly receiver: Receiver;
-  readonly reader: AnswerReader;
+  readonly receiver: ResponseReceiver;
+  readonly reader: ResponseParser;
   readonly upgradeTo: string | undefined;
   readonly isChunked: boolean;
   /** Whether the whole request was sent. */
@@ -24,10 +24,13 @@ interface Current {
 }
 
 /** An HTTP/1.1 connection with a target. It carries one request at a time. */
-export class Http1Connection extends Stream implements Connection, Sender, AnswerParts {
+export class Http1Connection
+  extends Stream
+  implements Connection, RequestSender, ResponseParserCallbacks
+{
   idleSinceMs: number | undefined;
   readonly #upstream: Stream;
-  readonly #keeper: Keeper;
+  readonly #keeper: KeepAlivePool;
   #current: Current | undefined;
   #isClosing = false;
   #isTargetFull = false;
@@ -35,20 +38,20 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
   #isHeadAlone = false;
   #isJoined = false;
 
-  constructor(upstream: Stream, keeper: Keeper) {
+  constructor(upstream: Stream, keeper: KeepAlivePool) {
     super();
     this.#upstream = upstream;
     this.#keeper = keeper;
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#current === undefined;
   }
 
-  send(request: Request, receiver: Receiver, upgradeTo: string | undefined): Sender {
+  send(request: Request, receiver: ResponseReceiver, upgradeTo: string | undefined): RequestSender {
     const { method, target, authority, fields, bodyBytes } = request;
     const isChunked = bodyBytes === undefined;
-    const reader = new AnswerReader(this, method);
+    const reader = new ResponseParser(this, method);
     this.idleSinceMs = undefined;
     this.#current = {
       receiver,
@@ -107,7 +110,7 @@ export class Http1Connection extends Stream implements Connection, Sender, Answe
     this.#current?.receiver.onInterim(status, fields);
   }
 
-  onHead(head: Head): void {
+  onHead(head: ResponseHead): void {
     this.#isHeadAlone = true;
     this.#current?.receiver.onHead(head);
   }

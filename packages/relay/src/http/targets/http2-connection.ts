@@ -10,19 +10,19 @@ import { STREAMS_MAX } from "../../limits.ts";
 import { HTTP2_OPTIONS, HTTP2_WINDOW_BYTES } from "../clients/http2.ts";
 import type { Request } from "../clients/request.ts";
 import { type Fields, fromHttp2, toHttp2 } from "../fields.ts";
-import type { Connection, Keeper, Receiver, Sender } from "./connection.ts";
+import type { Connection, KeepAlivePool, ResponseReceiver, RequestSender } from "./connection.ts";
 import { toDuplex } from "./duplex-stream.ts";
 
 /** An HTTP/2 connection with a target, without TLS. It carries many requests at a time. */
 export class Http2Connection implements Connection {
   idleSinceMs: number | undefined;
   readonly #session: ClientHttp2Session;
-  readonly #keeper: Keeper;
+  readonly #keeper: KeepAlivePool;
   readonly #destroy: () => void;
   #streams = 0;
   #streamsMax = STREAMS_MAX;
 
-  constructor(upstream: Stream, keeper: Keeper) {
+  constructor(upstream: Stream, keeper: KeepAlivePool) {
     const duplex = toDuplex(upstream);
     this.#keeper = keeper;
     this.#destroy = () => duplex.destroy();
@@ -42,11 +42,11 @@ export class Http2Connection implements Connection {
     this.#session.setLocalWindowSize(HTTP2_WINDOW_BYTES);
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#streams < this.#streamsMax && !this.#session.closed && !this.#session.destroyed;
   }
 
-  send(request: Request, receiver: Receiver): Sender {
+  send(request: Request, receiver: ResponseReceiver): RequestSender {
     const { method, target, authority, fields, bodyBytes } = request;
     const headers = Object.assign(toHttp2(fields), {
       ":method": method,
@@ -62,10 +62,10 @@ export class Http2Connection implements Connection {
     this.idleSinceMs = undefined;
     stream.on("close", () => {
       if (--this.#streams === 0) this.idleSinceMs = performance.now();
-      if (this.hasRoom) this.#keeper.offer(this);
+      if (this.hasCapacity) this.#keeper.offer(this);
       else if (this.#session.closed) this.close();
     });
-    if (this.hasRoom) this.#keeper.offer(this);
+    if (this.hasCapacity) this.#keeper.offer(this);
     receive(stream, method, receiver, aborter);
     return {
       sendBody: (chunk) => !stream.writable || stream.write(chunk),
@@ -86,7 +86,7 @@ export class Http2Connection implements Connection {
 function receive(
   stream: ClientHttp2Stream,
   method: string,
-  receiver: Receiver,
+  receiver: ResponseReceiver,
   aborter: AbortController,
 ): void {
   let isSilent = true;

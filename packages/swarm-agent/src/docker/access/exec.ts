@@ -7,14 +7,14 @@ import type { AgentClock } from "../../clock.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { EXEC_POLL_MS_MAX, EXEC_POLL_MS_MIN } from "../limits.ts";
 import { framedPayloads } from "../logs/payloads.ts";
-import type { Pauses } from "../pauses/pauses.ts";
+import type { PauseRegistry } from "../pauses/pauses.ts";
 
 export interface ContainerContext {
   readonly engine: EngineClient;
   /** Name of the container. */
   readonly name: string;
   readonly clock: AgentClock;
-  readonly pauses: Pauses;
+  readonly pauses: PauseRegistry;
   /** Closes the streams. As in Docker, the command continues. */
   readonly signal: AbortSignal;
 }

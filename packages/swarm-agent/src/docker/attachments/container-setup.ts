@@ -76,7 +76,7 @@ export class ContainerSetup {
     const target = gateways.includes(server) ? undefined : gateways[0];
     const own = endpoints[0]?.address ?? "";
     // The rules must not get into another namespace.
-    if (target !== undefined) await deviceOf(pid, own);
+    if (target !== undefined) await findDevice(pid, own);
     if (target !== undefined || !isFirst) {
       await setResolverSource(pid, target === undefined || hasLocalNames ? undefined : own);
       await runInside(pid, ["nft", redirection(target, hasLocalNames)]);
@@ -122,12 +122,12 @@ async function setResolverSource(pid: number, address: string | undefined): Prom
 
 /** Sets the container's MAC address to the one that other nodes derive from its IP address. */
 async function setMac(pid: number, address: string): Promise<void> {
-  const device = await deviceOf(pid, address);
+  const device = await findDevice(pid, address);
   await runInside(pid, ["ip", "link", "set", "dev", device, "address", macOf(address)]);
 }
 
 /** @throws if the process does not have the address. If this node runs in a container, the id may be another process's. */
-async function deviceOf(pid: number, address: string): Promise<string> {
+async function findDevice(pid: number, address: string): Promise<string> {
   const line = await runInside(pid, ["ip", "-o", "addr", "show", "to", address]);
   const [, device] = line.split(/\s+/);
   if (device === undefined) throw new Error(`process ${pid} does not have the address ${address}`);

@@ -6,7 +6,7 @@ import { signalNumber } from "../../execution/signals.ts";
 import { KILL_TIMEOUT_MS } from "../../limits.ts";
 import { kill } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
-import { JOB_EXIT_WAIT_MS, LOOK_AGAIN_MS, STOPPED_POLL_MS } from "../limits.ts";
+import { JOB_EXIT_WAIT_MS, INSPECT_RETRY_MS, STOPPED_POLL_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
 import type { ContainerPid } from "../processes/local-processes.ts";
 import { endedUnseen } from "./exit.ts";
@@ -64,7 +64,7 @@ export class ContainerProcess {
 
   /** Returns a check that throws if the process has ended, and the Engine had its time to report the exit code. */
   failIfEnded({ jobIteration }: Task): () => Promise<void> {
-    const waitMs = jobIteration === undefined ? LOOK_AGAIN_MS : JOB_EXIT_WAIT_MS;
+    const waitMs = jobIteration === undefined ? INSPECT_RETRY_MS : JOB_EXIT_WAIT_MS;
     let endedAtMs: number | undefined;
     return async () => {
       const hasEnded = (await this.state()) === "ended";

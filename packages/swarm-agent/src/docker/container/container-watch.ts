@@ -3,12 +3,12 @@ import { untilAborted } from "../../base/waits.ts";
 import type { StepOptions } from "../../executor.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import { EngineError, isEngineAway } from "../engine/errors.ts";
+import { EngineError, isEngineUnreachable } from "../engine/errors.ts";
 import type { ContainerChange } from "../engine/watch.ts";
-import { LOOK_AGAIN_MS } from "../limits.ts";
+import { INSPECT_RETRY_MS } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { stoppedFromOutside } from "./exit.ts";
-import { hasEndedByItself } from "./own-end.ts";
+import { hasExitedUnsignalled } from "./exit-cause.ts";
 
 /** An Engine that starts gives this exit code to the containers whose processes are gone. */
 const FOUND_DEAD_EXIT_CODE = 255;
@@ -65,7 +65,7 @@ export class ContainerWatch {
         if (typeof container !== "string" && isWanted(container)) return container;
         if (container === "away") await whileAway?.();
         if (typeof container === "string" || this.#isExcused) {
-          await sleep(this.#options.clock, LOOK_AGAIN_MS, changed.signal);
+          await sleep(this.#options.clock, INSPECT_RETRY_MS, changed.signal);
         } else await untilAborted(changed.signal);
       } finally {
         release();
@@ -97,16 +97,16 @@ export class ContainerWatch {
     if (wasSeen || container.isRunning || container.exitCode !== FOUND_DEAD_EXIT_CODE) return false;
     // Until the response, the task counts as running. Only a container that this agent started may have ended just now.
     const isNew = container.startedAtMs >= performance.timeOrigin;
-    return !(await hasEndedByItself(this.#options, container, signal, isNew));
+    return !(await hasExitedUnsignalled(this.#options, container, signal, isNew));
   }
 
   /**
    * Checks that the container was not stopped externally. The exit code cannot show that: a server exits with 0 after `docker stop`.
    * @throws ExecutorError `interrupted` if it was, or `temporary`.
    */
-  async requireOwnEnd(container: Container, { signal }: StepOptions): Promise<void> {
+  async assertNotInterrupted(container: Container, { signal }: StepOptions): Promise<void> {
     if (container.exitCode !== 0) return;
-    if (this.#wasSignalled || !(await hasEndedByItself(this.#options, container, signal)))
+    if (this.#wasSignalled || !(await hasExitedUnsignalled(this.#options, container, signal)))
       throw stoppedFromOutside();
   }
 
@@ -144,7 +144,7 @@ export class ContainerWatch {
       return await inspectContainer(engine, name, { signal });
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;
-      return isEngineAway(error) ? this.#stateFromEvents() : "unknown";
+      return isEngineUnreachable(error) ? this.#stateFromEvents() : "unknown";
     }
   }
 

@@ -29,7 +29,13 @@ import {
   startContainer,
   stopContainer,
 } from "../engine/containers.ts";
-import { EngineError, isDiskFull, isEngineAway, isPruned, toStepError } from "../engine/errors.ts";
+import {
+  EngineError,
+  isDiskFull,
+  isEngineUnreachable,
+  isPruned,
+  toStepError,
+} from "../engine/errors.ts";
 import { TASK_LABEL } from "../labels.ts";
 import { openLogFiles } from "../logs/log-files.ts";
 import { readContainerLog, readPrevious } from "../logs/read-log.ts";
@@ -46,9 +52,9 @@ import { graceSecondsOf } from "./create-body.ts";
 import { assertOwn } from "./create-container.ts";
 import { previousNameOf } from "./ended-containers.ts";
 import { disconnected, exitOf, gone, socketLost } from "./exit.ts";
-import { untilChecked } from "./first-health.ts";
+import { waitForHealthCheck } from "./initial-health-check.ts";
 import { publishedPorts } from "./host-config.ts";
-import { lacksNameFile, provideWithNameFiles } from "./name-files.ts";
+import { lacksNameFile, provideWithNameFiles } from "./resolver-files.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
@@ -79,10 +85,10 @@ export class ContainerController implements Controller {
     this.#assertUsable();
     try {
       await orAborted(this.#change, options.signal);
-      const hasImage = (await this.#look(options.signal)) !== undefined;
+      const hasImage = (await this.#inspect(options.signal)) !== undefined;
       await this.#create({ ...options, hasImage });
       if (this.#preparation.task.keptVolumes !== undefined)
-        this.#reportVolumes(await this.#look(options.signal), options);
+        this.#reportVolumes(await this.#inspect(options.signal), options);
     } catch (error) {
       options.signal.throwIfAborted();
       if (isDiskFull(error)) await pruneIfWanted(this.#preparation.parts);
@@ -102,13 +108,13 @@ export class ContainerController implements Controller {
       });
     } catch (error) {
       // The status of the task shows the exit code that the Engine gave the container.
-      if (!isEngineAway(error)) await this.#look(options.signal).catch(() => undefined);
+      if (!isEngineUnreachable(error)) await this.#inspect(options.signal).catch(() => undefined);
       options.signal.throwIfAborted();
       throw toStepError(error, "start-failed", NOT_STARTED, "not-started");
     }
     await announceStart(this.#preparation, options.signal);
     const watched = { latest: () => this.#container, until: this.#until.bind(this) };
-    const container = await untilChecked(this.#preparation, watched, options);
+    const container = await waitForHealthCheck(this.#preparation, watched, options);
     if (container.isRunning && container.health === "unhealthy") {
       throw await this.#stopUnhealthy(container, options);
     }
@@ -141,17 +147,18 @@ export class ContainerController implements Controller {
     const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
     try {
-      const container = await this.#look(signal);
+      const container = await this.#inspect(signal);
       if (container?.isRunning === true) {
         await leaveBalancing({ ...this.#preparation, task: { ...task, stopCause } }, signal);
         await parts.pauses.whileStopping(container.id, () =>
           stopContainer(parts.engine, this.#name, { signal, graceSeconds }),
         );
-        await this.#look(signal);
+        await this.#inspect(signal);
       }
     } catch (error) {
       signal.throwIfAborted();
-      const isStopped = isEngineAway(error) && (await this.#stopProcess(graceSeconds, signal));
+      const isStopped =
+        isEngineUnreachable(error) && (await this.#stopProcess(graceSeconds, signal));
       if (!isStopped) throw toStepError(error, "stop-failed", "stopping container failed: ");
     }
     await this.#removeFiles();
@@ -163,7 +170,7 @@ export class ContainerController implements Controller {
       await killContainer(this.#preparation.parts.engine, this.#name);
     } catch (error) {
       const { signal } = new AbortController();
-      const isKilled = isEngineAway(error) && (await this.#process.kill(signal));
+      const isKilled = isEngineUnreachable(error) && (await this.#process.kill(signal));
       if (!isKilled) throw toStepError(error, "stop-failed", "killing container failed: ");
     }
     await this.#removeFiles();
@@ -253,7 +260,7 @@ export class ContainerController implements Controller {
    */
   async #start(options: StepOptions): Promise<void> {
     const { task, parts } = this.#preparation;
-    const container = await this.#look(options.signal);
+    const container = await this.#inspect(options.signal);
     if (container === undefined) {
       if (this.#process.pid > 0) throw gone();
       await this.#create({ ...options, hasImage: false });
@@ -291,7 +298,8 @@ export class ContainerController implements Controller {
       const container = await this.#until(isOver, options.signal, whileAway).finally(unwatch);
       if (!container.isRunning) {
         await this.#removeFiles();
-        if (mayComplete(task.service)) await this.#openWatch().requireOwnEnd(container, options);
+        if (mayComplete(task.service))
+          await this.#openWatch().assertNotInterrupted(container, options);
         return exitOf(container);
       }
       if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
@@ -335,7 +343,7 @@ export class ContainerController implements Controller {
     await orAborted(done, signal);
   }
 
-  async #look(signal: AbortSignal): Promise<Container | undefined> {
+  async #inspect(signal: AbortSignal): Promise<Container | undefined> {
     const { task, parts } = this.#preparation;
     const container = await inspectContainer(parts.engine, this.#name, { signal });
     if (container !== undefined) assertOwn(container, task.id);
@@ -386,7 +394,7 @@ export class ContainerController implements Controller {
       this.#connectedPid = container.pid;
     } catch (error) {
       // If the container has ended meanwhile, `wait` reports that.
-      if ((await this.#look(options.signal))?.isRunning !== true) return;
+      if ((await this.#inspect(options.signal))?.isRunning !== true) return;
       await this.shutdown(options);
       throw new ExecutorError("start-failed", textOf(error), { cause: error });
     }

@@ -1,6 +1,6 @@
 import { DEFAULT_STOP_SIGNAL } from "@waggle/swarm-state";
 import type { ContainerSpec, HealthCheck, Labels, Task } from "@waggle/swarm-state";
-import { CHOSEN_SIGTERM, isOneOff, macOf } from "@waggle/swarm-state/internal";
+import { EXPLICIT_SIGTERM, isOneOff, macOf } from "@waggle/swarm-state/internal";
 import { expanderOf, taskNameOf } from "../../base/templates.ts";
 import { checkOf } from "../../execution/health-rules.ts";
 import { resourceVariables } from "../../execution/resource-variables.ts";
@@ -80,7 +80,7 @@ function labelsOf(task: Task): Labels {
 /** The container's stop signal setting. The spec's default must not override the stop signal of an image such as nginx. */
 function stopSignalOf(signal: string): object {
   if (signal === "" || signal === DEFAULT_STOP_SIGNAL) return {};
-  return { StopSignal: signal === CHOSEN_SIGTERM ? "SIGTERM" : signal };
+  return { StopSignal: signal === EXPLICIT_SIGTERM ? "SIGTERM" : signal };
 }
 
 function healthCheckOf(check: HealthCheck, apiMinor: number): object {

@@ -15,7 +15,7 @@ import type { ContainerPlan } from "./host-config.ts";
  * @param needed - The plan without the mounts that the caller can leave out. Only its paths must be visible to the Engine.
  * @throws EngineError; ExecutorError `start-failed` if another container has its name.
  */
-export async function provideContainer(
+export async function ensureContainer(
   engine: EngineClient,
   plan: ContainerPlan,
   needed: ContainerPlan = plan,

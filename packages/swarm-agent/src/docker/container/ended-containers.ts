@@ -16,7 +16,7 @@ import type { ExecutorParts } from "../parts.ts";
 import { assertOwn } from "./create-container.ts";
 
 /** Returns a function that stops a finished task's container if it is running. A user may have started it, or a hung Engine may have executed an abandoned start request. It would otherwise run beside its replacement, with an address that has been released. */
-export function createEndedStopper(
+export function createStrayContainerStopper(
   { engine, logger }: Pick<ExecutorParts, "engine" | "logger">,
   nodeId: string,
 ): (taskId: string) => Promise<void> {
@@ -46,7 +46,7 @@ export function previousNameOf(task: Task): string {
 }
 
 /** Frees the container's name for a new container, so that a restarted task gets a fresh file system, as a replacement would. */
-export async function setContainerAside(engine: EngineClient, task: Task): Promise<void> {
+export async function retainPreviousContainer(engine: EngineClient, task: Task): Promise<void> {
   const name = previousNameOf(task);
   try {
     const container = await inspectContainer(engine, taskNameOf(task));

@@ -8,10 +8,10 @@ import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { provideSubpaths } from "../subpaths/subpaths.ts";
-import { checkRequiredVolumes } from "../volumes/required.ts";
+import { checkRequiredVolumes } from "../volumes/required-volumes.ts";
 import type { ContainerPlan } from "./host-config.ts";
 import { withoutNdots, writeResolverFile } from "./ndots.ts";
-import { type Relabels, relabelsOf } from "./selinux.ts";
+import { type Relabels, findRelabels } from "./selinux.ts";
 
 interface Feature {
   /** Minor version of the Engine's API: 42 means 1.42. */
@@ -109,7 +109,7 @@ async function neededRelabels(
   { task, parts }: Preparation,
   { signal }: StepOptions,
 ): Promise<Relabels | undefined> {
-  const relabels = await relabelsOf(task);
+  const relabels = await findRelabels(task);
   if (relabels.size === 0) return undefined;
   const { hasSeLinux } = parts.watch.info() ?? (await readEngineInfo(parts.engine, signal));
   return hasSeLinux ? relabels : undefined;

@@ -11,7 +11,10 @@ export type Relabels = ReadonlyMap<string, "z" | "Z">;
 const CATEGORIES = 512;
 
 /** The mounts of a task that need a label, if the Engine uses SELinux. */
-export async function relabelsOf({ spec: { container }, newPaths = [] }: Task): Promise<Relabels> {
+export async function findRelabels({
+  spec: { container },
+  newPaths = [],
+}: Task): Promise<Relabels> {
   // The Engine creates a missing path that it is asked to label. It must refuse one whose data may be elsewhere.
   const mayBind = async (path: string): Promise<boolean> =>
     newPaths.includes(path) || isAccessible(path);

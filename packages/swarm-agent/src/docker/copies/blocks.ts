@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import type { Progress } from "@waggle/swarm-state/internal";
 import xxhash from "xxhash-wasm";
 import { COPY_BLOCK_BYTES, COPY_STEP_BYTES } from "./limits.ts";
-import type { Blocks, Change } from "./records.ts";
+import type { BlocksRecord, CopyRecord } from "./records.ts";
 
 export const HASH_BYTES = 8;
 /** xxHash is four times as fast as hardware SHA-256, which shortens container pauses by the same factor. */
@@ -15,7 +15,7 @@ HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(ZEROS));
 const buffer = Buffer.allocUnsafe(COPY_STEP_BYTES);
 
 /** The sender's record of a data file: the content of one file in a copy store. */
-export interface Content {
+export interface DataFileState {
   readonly file: number;
   /** The last name that it was sent for. */
   path?: string;
@@ -24,7 +24,7 @@ export interface Content {
 }
 
 /** The blocks that differ from `content`, and then the file's size and digest. Updates `content`. */
-export function* changedBlocks(path: string, content: Content): Generator<Change> {
+export function* changedBlocks(path: string, content: DataFileState): Generator<CopyRecord> {
   const { file } = content;
   const fd = openSync(path, "r");
   try {
@@ -45,8 +45,8 @@ export function* changedBlocks(path: string, content: Content): Generator<Change
   }
 }
 
-/** The hashes of all blocks of a file, as {@link Content} has them. */
-export function hashesOf(path: string, progress: Progress): string {
+/** The hashes of all blocks of a file, as {@link DataFileState} has them. */
+export function readBlockHashes(path: string, progress: Progress): string {
   const content = { file: 0, hashes: "" };
   const records = changedBlocks(path, content);
   while (records.next().done !== true) progress();
@@ -59,14 +59,14 @@ export function digestOf(hashes: string): string {
 }
 
 /** Computes a file's digest from its blocks, in any order. Missing blocks count as zeros. */
-export class ContentCheck {
+export class DigestBuilder {
   readonly #hashes: Buffer;
 
   constructor(size: number) {
     this.#hashes = Buffer.alloc(hashBytesOf(size), HASH_OF_ZEROS);
   }
 
-  add({ at, data }: Blocks): void {
+  add({ at, data }: BlocksRecord): void {
     for (let from = 0; from < data.length; from += COPY_BLOCK_BYTES) {
       const block = data.subarray(from, from + COPY_BLOCK_BYTES);
       const whole =
@@ -81,7 +81,11 @@ export class ContentCheck {
 }
 
 /** Reads the blocks of a stored data file: all, or those with a 1 in `marks`. Each buffer is valid until the next record. */
-export function* storedBlocks(path: string, file: number, marks?: Uint8Array): Generator<Blocks> {
+export function* storedBlocks(
+  path: string,
+  file: number,
+  marks?: Uint8Array,
+): Generator<BlocksRecord> {
   const stepBlocks = COPY_STEP_BYTES / COPY_BLOCK_BYTES;
   const fd = openSync(path, "r");
   try {
@@ -101,9 +105,9 @@ export function* storedBlocks(path: string, file: number, marks?: Uint8Array): G
 
 /** Splits a record into the runs of blocks that satisfy `isWanted`, which is called once with each block's index in the file. */
 export function* runsOf(
-  blocks: Blocks,
+  blocks: BlocksRecord,
   isWanted: (block: number, data: Buffer) => boolean,
-): Generator<Blocks> {
+): Generator<BlocksRecord> {
   const { at, data } = blocks;
   let start = 0;
   for (let from = 0; from < data.length; from += COPY_BLOCK_BYTES) {
@@ -115,7 +119,7 @@ export function* runsOf(
   if (start < data.length) yield { ...blocks, at: at + start, data: data.subarray(start) };
 }
 
-export function withoutZeros(blocks: Blocks): Generator<Blocks> {
+export function withoutZeros(blocks: BlocksRecord): Generator<BlocksRecord> {
   return runsOf(
     blocks,
     (_block, data) => ZEROS.compare(data, 0, data.length, 0, data.length) !== 0,

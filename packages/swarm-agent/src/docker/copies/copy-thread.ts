@@ -1,40 +1,40 @@
 // The entry point of a thread that does one job on the files of volumes or of a copy store. thread.ts starts it.
 import { once } from "node:events";
 import { parentPort, workerData } from "node:worker_threads";
-import { toSentError } from "@waggle/swarm-state/internal";
-import { checkStore } from "./check.ts";
-import { COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
+import { serializeError } from "@waggle/swarm-state/internal";
+import { scrubStore } from "./scrub.ts";
+import { COPY_KEEPALIVE_MS } from "./limits.ts";
 import { changesOfPoint } from "./points/rewind.ts";
 import { packed, unpacked } from "./records.ts";
-import { changesOf, type Containers } from "./sender.ts";
+import { streamChanges, type SourceContainers } from "./sender.ts";
 import { receiveStore, recordsOfStore } from "./store-transfer.ts";
-import { Store } from "./store.ts";
-import type { Jobs, Message, Start } from "./thread.ts";
+import { CopyStore } from "./copy-store.ts";
+import type { CopyJobs, CopyThreadMessage, Start } from "./thread.ts";
 import { unpackStore } from "./unpack.ts";
 
-const JOBS: Jobs = {
+const JOBS: CopyJobs = {
   inspect: async ({ folder }) => {
-    const store = await Store.open(folder, progress);
+    const store = await CopyStore.open(folder, progress);
     return store.inspect();
   },
-  send: (request) => send(changesOf(request, containers, progress)),
+  send: (request) => send(streamChanges(request, containers, progress)),
   receive: async (request) => {
-    const store = await Store.open(request.folder, progress);
+    const store = await CopyStore.open(request.folder, progress);
     return store.receive(unpacked(process.stdin), request);
   },
   copyHere: async (request) => {
-    const store = await Store.open(request.folder, progress);
+    const store = await CopyStore.open(request.folder, progress);
     const stored = await store.inspect();
     const base = stored?.base ?? "";
-    return store.receive(changesOf({ ...request, base }, containers, progress), request);
+    return store.receive(streamChanges({ ...request, base }, containers, progress), request);
   },
   unpack: async ({ folder, stages, check }) =>
-    unpackStore(await Store.open(folder, progress), stages, progress, { check }),
+    unpackStore(await CopyStore.open(folder, progress), stages, progress, { check }),
   readPoint: async (request) => {
-    const { folder } = await Store.open(request.folder, progress);
+    const { folder } = await CopyStore.open(request.folder, progress);
     await send(changesOfPoint(folder, request, progress));
   },
-  check: async ({ folder }) => checkStore(await Store.open(folder, progress), progress),
+  check: async ({ folder }) => scrubStore(await CopyStore.open(folder, progress), progress),
   sendStore: ({ folder }) => send(recordsOfStore(folder, progress)),
   receiveStore: ({ folder }) => receiveStore(folder, unpacked(process.stdin), progress),
 };
@@ -47,26 +47,26 @@ async function send(changes: AsyncIterable<object>): Promise<void> {
 const { name, request, stop } = workerData as Start;
 if (parentPort === null) throw new Error("this file runs only as a thread");
 const port = parentPort;
-const post = (message: Message): void => port.postMessage(message);
+const post = (message: CopyThreadMessage): void => port.postMessage(message);
 let postedAtMs = performance.now();
 
 /** Sends a periodic keepalive, and throws if the job was cancelled. Jobs call this frequently. */
 function progress(): void {
   if (Atomics.load(stop, 0) === 1) throw new Error("interrupted");
-  if (performance.now() - postedAtMs < COPY_SIGN_OF_LIFE_MS) return;
+  if (performance.now() - postedAtMs < COPY_KEEPALIVE_MS) return;
   postedAtMs = performance.now();
   post({ type: "progress" });
 }
 
 /** Lets the main thread do the call, because only that thread has the Engine and the pauses. */
-async function call<T>(type: keyof Containers, ...args: unknown[]): Promise<T> {
+async function call<T>(type: keyof SourceContainers, ...args: unknown[]): Promise<T> {
   post({ type, args });
   const [answer] = (await once(port, "message")) as [T];
   progress();
   return answer;
 }
 
-const containers: Containers = {
+const containers: SourceContainers = {
   list: () => call("list"),
   pause: (ids) => call("pause", ids),
   resume: () => call("resume"),
@@ -76,6 +76,6 @@ const containers: Containers = {
 try {
   post({ type: "result", value: await JOBS[name](request as never) });
 } catch (error) {
-  post({ type: "error", error: toSentError(error) });
+  post({ type: "error", error: serializeError(error) });
 }
 process.exit();

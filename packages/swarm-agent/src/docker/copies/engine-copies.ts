@@ -21,7 +21,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { isExecutorError, textOf } from "../../errors.ts";
 import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
-import { collected } from "../../system/collect.ts";
+import { withPeriodicGc } from "../../system/periodic-gc.ts";
 import { ProgramError, runProgram } from "../../system/run-program.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { STORE_LABEL } from "../labels.ts";
@@ -31,13 +31,13 @@ import { rethrow } from "../volumes/engine-calls.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { logFailure } from "../volumes/log-failure.ts";
 import { setAside } from "../volumes/swap.ts";
-import { Chain } from "./points/chain.ts";
+import { DeltaChain } from "./points/delta-chain.ts";
 import { isOlder, openSource } from "./source.ts";
 import { StoreLocks, type StoreUse } from "./store-locks.ts";
 import { folderOf, StoreVolumes } from "./store-volumes.ts";
-import type { Received } from "./store.ts";
-import { inThread } from "./thread.ts";
-import type { Unpacked } from "./unpack.ts";
+import type { ReceiveResult } from "./copy-store.ts";
+import { runInThread } from "./thread.ts";
+import type { UnpackedVolume } from "./unpack.ts";
 
 /** Copies the volumes of a Docker Engine. Each copy store is itself kept in a volume. */
 export class EngineCopies {
@@ -62,13 +62,13 @@ export class EngineCopies {
       advance: (request) => this.#barriers.advance(request, signal),
       receive: (request, input, progress) =>
         this.#fillStore(request, signal, (folder, lockSignal) =>
-          inThread("receive", { ...request, folder }, { signal: lockSignal, progress, input }),
+          runInThread("receive", { ...request, folder }, { signal: lockSignal, progress, input }),
         ),
       copyHere: (request, progress) =>
         this.#fillStore(request, signal, async (folder, lockSignal, askedAtNs) => {
           const { source, containers } = await this.#openSource(request, lockSignal);
           const job = { ...request, ...source, folder, askedAtNs };
-          return inThread("copyHere", job, { signal: lockSignal, progress, containers });
+          return runInThread("copyHere", job, { signal: lockSignal, progress, containers });
         }),
       unpack: (storeId, stages, progress, options) =>
         this.#unpack(storeId, { ...options, stages }, progress, signal),
@@ -86,19 +86,19 @@ export class EngineCopies {
       sendStore: (storeId) =>
         outputOf((output) =>
           this.#require(storeId)
-            .then((folder) => inThread("sendStore", { folder }, { signal, output }))
+            .then((folder) => runInThread("sendStore", { folder }, { signal, output }))
             .catch(rethrow),
         ),
       receiveStore: ({ storeId, names }, input, progress) =>
         this.#withLock(storeId, { signal, kind: "change" }, async (lockSignal) => {
           const folder = await this.#volumes.provide(storeId, { names, isTemporary: false });
-          await inThread("receiveStore", { folder }, { signal: lockSignal, progress, input });
+          await runInThread("receiveStore", { folder }, { signal: lockSignal, progress, input });
         }),
       check: (storeId, progress) =>
         this.#withLock(storeId, { signal, kind: "check" }, async (lockSignal) => {
           const folder = await this.#volumes.find(storeId);
           if (folder !== undefined)
-            await inThread("check", { folder }, { signal: lockSignal, progress });
+            await runInThread("check", { folder }, { signal: lockSignal, progress });
         }),
     };
   }
@@ -118,14 +118,14 @@ export class EngineCopies {
 
   async #history(storeId: string): Promise<StoreHistory | undefined> {
     const folder = await this.#volumes.find(storeId);
-    return folder === undefined ? undefined : new Chain(folder).history();
+    return folder === undefined ? undefined : new DeltaChain(folder).history();
   }
 
   #read(request: PointRequest, signal: AbortSignal): AsyncIterable<Uint8Array> {
     return outputOf((output) =>
       this.#withLock(request.storeId, { signal, kind: "read" }, async (lockSignal) => {
         const folder = await this.#require(request.storeId);
-        await inThread("readPoint", { ...request, folder }, { signal: lockSignal, output });
+        await runInThread("readPoint", { ...request, folder }, { signal: lockSignal, output });
       }),
     );
   }
@@ -142,7 +142,7 @@ export class EngineCopies {
       await this.#volumes.protect(storeId);
       const folder = await this.#volumes.find(storeId);
       if (folder === undefined) return undefined;
-      const copy = await inThread("inspect", { folder }, { signal: lockSignal });
+      const copy = await runInThread("inspect", { folder }, { signal: lockSignal });
       if (copy === undefined) return undefined;
       return { names: copy.names, base: copy.base, damage: copy.damage };
     });
@@ -152,7 +152,7 @@ export class EngineCopies {
   async #fillStore(
     request: CopyRequest,
     signal: AbortSignal,
-    receive: (folder: string, signal: AbortSignal, askedAtNs: bigint) => Promise<Received>,
+    receive: (folder: string, signal: AbortSignal, askedAtNs: bigint) => Promise<ReceiveResult>,
   ): Promise<CopyResult> {
     // The sender starts no earlier than this, so the copy never seems newer than it is.
     const startMs = performance.now();
@@ -180,13 +180,13 @@ export class EngineCopies {
     return this.#withLock(storeId, { signal, kind: "unpack" }, async (lockSignal) => {
       await this.#volumes.protect(storeId);
       const job = { ...request, folder: await this.#require(storeId) };
-      const folders = await inThread("unpack", job, { signal: lockSignal, progress });
+      const folders = await runInThread("unpack", job, { signal: lockSignal, progress });
       for (const unpacked of folders) await this.#makeStage(unpacked, lockSignal);
     });
   }
 
   /** Moves an unpacked folder into the staging volume of its move, unless an earlier attempt has begun the swap. */
-  async #makeStage(unpacked: Unpacked, signal: AbortSignal): Promise<void> {
+  async #makeStage(unpacked: UnpackedVolume, signal: AbortSignal): Promise<void> {
     if ((await this.#folders.stateOf(unpacked.moveId)) === "swapping") return;
     await this.#folders.stage(unpacked.name, { ...unpacked, signal }, async (emptyFolder) => {
       await rename(unpacked.folder, emptyFolder);
@@ -231,7 +231,7 @@ export class EngineCopies {
     const { source, containers } = await this.#openSource(request, signal).catch(rethrow);
     const job = { ...request, ...source, askedAtNs };
     yield* outputOf((output) =>
-      inThread("send", job, { signal, containers, output }).catch(rethrow),
+      runInThread("send", job, { signal, containers, output }).catch(rethrow),
     );
   }
 
@@ -270,5 +270,5 @@ async function* outputOf(write: (output: Writable) => Promise<void>): AsyncGener
     () => output.end(),
     (error: unknown) => output.destroy(error as Error),
   );
-  yield* collected(output);
+  yield* withPeriodicGc(output);
 }

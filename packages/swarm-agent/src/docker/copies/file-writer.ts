@@ -1,11 +1,11 @@
 import { closeSync, constants, ftruncateSync, openSync, writeSync } from "node:fs";
-import type { Change } from "./records.ts";
+import type { CopyRecord } from "./records.ts";
 
 /** A record that changes a data file. */
-export type Write = Extract<Change, { type: "blocks" | "file" }>;
+export type WriteRecord = Extract<CopyRecord, { type: "blocks" | "file" }>;
 
 /** Applies a write to a data file in `folder`, where files are named by number. Replaying all writes is idempotent. */
-export function writeInto(folder: string, change: Write): void {
+export function writeInto(folder: string, change: WriteRecord): void {
   // The number comes from another node.
   const fd = openSync(
     `${folder}/${change.file.toFixed()}`,

@@ -5,38 +5,38 @@ import type { CopiedVolume, CopyRequest, StoredCopy } from "@waggle/swarm-state"
 import type { Progress } from "@waggle/swarm-state/internal";
 import { ignoreCodes } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
-import { type Write, writeInto } from "./file-writer.ts";
+import { type WriteRecord, writeInto } from "./file-writer.ts";
 import { COPY_BLOCK_BYTES, COPY_ENTRIES_MAX } from "./limits.ts";
-import { Manifest, type Summary } from "./manifest.ts";
-import { Chain } from "./points/chain.ts";
+import { Manifest, type CopySummary } from "./manifest.ts";
+import { DeltaChain } from "./points/delta-chain.ts";
 import { writeDelta } from "./points/delta.ts";
 import { nextStoreMs } from "./points/retention.ts";
-import { deltaOfChanges, deltaOfWholeCopy, Overwritten } from "./points/save.ts";
-import { type Change, type Head, writeRecords } from "./records.ts";
-import { isDiskFull, roomIn } from "./room.ts";
+import { deltaOfChanges, deltaOfWholeCopy, OverwrittenBlocks } from "./points/build-delta.ts";
+import { type CopyRecord, type CopyHeader, writeRecords } from "./records.ts";
+import { isDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
 
 /** The disk space that a file uses in addition to its content. */
 const EMPTY_FILE_BYTES = COPY_BLOCK_BYTES / 2;
 
 export type ReceiveOptions = Omit<CopyRequest, "storeId" | "names" | "maxPauseMs">;
 
-type End = Extract<Change, { type: "end" }>;
+type End = Extract<CopyRecord, { type: "end" }>;
 
 /** What an incoming copy needs of its store. */
 interface Receiver {
   readonly folder: string;
-  inspect(): Promise<(StoredCopy & { readonly summary: Summary }) | undefined>;
+  inspect(): Promise<(StoredCopy & { readonly summary: CopySummary }) | undefined>;
   manifest(id: string): Promise<Manifest>;
 }
 
 /** The state of an incoming copy after its header has arrived. */
-interface Begun {
-  readonly head: Head;
+interface IncomingState {
+  readonly head: CopyHeader;
   readonly manifest: Manifest;
   /** The data files that already exist in the store. Writes to them are journalled, so that the previous copy stays intact. */
   readonly present: ReadonlySet<number>;
   /** The previous copy, if it becomes a recovery point. */
-  readonly last: { readonly summary: Summary; readonly manifest: Manifest } | undefined;
+  readonly last: { readonly summary: CopySummary; readonly manifest: Manifest } | undefined;
 }
 
 /** Receives a copy into the store's `incoming/` folder. Leaves the current copy unchanged, and reserves the disk space to apply the new one. */
@@ -44,25 +44,25 @@ export class IncomingCopy {
   readonly #store: Receiver;
   readonly #options: ReceiveOptions;
   readonly #progress: Progress;
-  readonly #chain: Chain;
-  readonly #reserveRoom: (bytes: number) => Promise<void>;
-  readonly #overwritten = new Overwritten();
-  #begun: Begun | undefined;
+  readonly #chain: DeltaChain;
+  readonly #reserveSpace: (bytes: number) => Promise<void>;
+  readonly #overwritten = new OverwrittenBlocks();
+  #begun: IncomingState | undefined;
   #end: End | undefined;
 
   constructor(store: Receiver, options: ReceiveOptions, progress: Progress) {
     this.#store = store;
     this.#options = options;
     this.#progress = progress;
-    this.#chain = new Chain(store.folder);
-    this.#reserveRoom = roomIn(store.folder, {
+    this.#chain = new DeltaChain(store.folder);
+    this.#reserveSpace = createFreeSpaceGuard(store.folder, {
       isTemporary: options.isTemporary,
       afterStep: () => syncFileSystem(store.folder),
-      makeRoom: (bytes) => this.#chain.makeRoom(bytes),
+      reclaimSpace: (bytes) => this.#chain.reclaimSpace(bytes),
     });
   }
 
-  async write(changes: AsyncIterable<Change>): Promise<{ summary: Summary; end: End }> {
+  async write(changes: AsyncIterable<CopyRecord>): Promise<{ summary: CopySummary; end: End }> {
     const { isTemporary, keepMs, name, origin, moment, nowMs = Date.now() } = this.#options;
     mkdirSync(this.#path("data"), { recursive: true, mode: 0o700 });
     await writeRecords(this.#path("journal"), this.#journal(changes));
@@ -77,22 +77,22 @@ export class IncomingCopy {
     const storeMs = keepMs === undefined ? undefined : nextStoreMs(last?.summary, atMs, keepMs);
     const point = { atMs, storeMs, name, origin, moment };
     const summary = { ...manifest.summarize(head, end.isWhole), ...point };
-    await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveRoom);
+    await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveSpace);
     // The files may grow by as much as the journal has.
-    await this.#reserveRoom(statSync(this.#path("journal")).size);
+    await this.#reserveSpace(statSync(this.#path("journal")).size);
     await this.#saveLastCopy(begun);
     return { summary, end };
   }
 
   /** Writes new data files directly, and yields the writes to existing ones for the journal. */
-  async *#journal(changes: AsyncIterable<Change>): AsyncGenerator<Write> {
+  async *#journal(changes: AsyncIterable<CopyRecord>): AsyncGenerator<WriteRecord> {
     for await (const change of changes) {
       this.#progress();
       this.#end = change.type === "end" ? change : undefined;
       if (change.type === "head") this.#begun ??= await this.#begin(change);
       if (this.#begun !== undefined) addToManifest(this.#begun.manifest, change);
       if (change.type !== "blocks" && change.type !== "file") continue;
-      await this.#reserveRoom(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
+      await this.#reserveSpace(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
       if (this.#begun?.present.has(change.file) === true) {
         if (this.#begun.last !== undefined) this.#overwritten.add(change);
         yield change;
@@ -100,7 +100,7 @@ export class IncomingCopy {
     }
   }
 
-  async #begin(head: Head): Promise<Begun> {
+  async #begin(head: CopyHeader): Promise<IncomingState> {
     const { known = [], restored = [], keepMs } = this.#options;
     const stored = await this.#store.inspect();
     const own = stored?.summary.volumes.filter(({ name }) => !restored.includes(name)) ?? [];
@@ -121,7 +121,7 @@ export class IncomingCopy {
   }
 
   /** Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery points are dropped, because a fresh copy matters more. */
-  async #saveLastCopy({ head, manifest: later, last }: Begun): Promise<void> {
+  async #saveLastCopy({ head, manifest: later, last }: IncomingState): Promise<void> {
     if (last === undefined) return;
     const { summary, manifest: earlier } = last;
     const folder = join(this.#store.folder, "data");
@@ -134,14 +134,14 @@ export class IncomingCopy {
     const path = this.#chain.pathFrom(head);
     mkdirSync(this.#chain.folder, { recursive: true });
     // A copy that has failed may have left its delta. An unreadable point must not stop copies; pruning reports it.
-    await this.#chain.removeLoose().catch(ignoreCodes("EIO"));
+    await this.#chain.removeOrphans().catch(ignoreCodes("EIO"));
     try {
-      await writeDelta(path, delta, this.#reserveRoom);
+      await writeDelta(path, delta, this.#reserveSpace);
       if (found.damage) await this.#chain.markDamaged({ path });
     } catch (error) {
       rmSync(path, { force: true });
       if (!isDiskFull(error)) throw error;
-      await this.#chain.noteGivingUp();
+      await this.#chain.recordEviction();
     }
   }
 
@@ -156,14 +156,14 @@ function ignoreDamaged(error: unknown): undefined {
 }
 
 /** @throws Error if the manifest grows beyond what a sender of ours can have. */
-function addToManifest(manifest: Manifest, change: Change): void {
+function addToManifest(manifest: Manifest, change: CopyRecord): void {
   manifest.apply(change);
   // Removals come last, so the manifest may have the entries of two copies for a while.
   if (manifest.entries.size > 2 * COPY_ENTRIES_MAX) throw new Error("the copy has too many files");
 }
 
 /** @throws TaskAccessError `not-found` if a volume has the name of a previously copied volume, but is a different one. */
-function requireSameVolumes(head: Head, earlier: readonly CopiedVolume[]): void {
+function requireSameVolumes(head: CopyHeader, earlier: readonly CopiedVolume[]): void {
   for (const { name, identity } of earlier) {
     const isReplaced = head.volumes.some(
       (each) => each.name === name && each.identity !== identity,

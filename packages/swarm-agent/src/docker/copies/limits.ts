@@ -29,7 +29,7 @@ export const COPY_SHORT_PASS_MS = 10_000;
 export const COPY_PASSES_MAX = 3;
 
 /** Keepalive interval of a sender that finds no changes. */
-export const COPY_SIGN_OF_LIFE_MS = 1_000;
+export const COPY_KEEPALIVE_MS = 1_000;
 
 /** A node checks the free space, and syncs a copy store, after this many bytes. So it never delays other writers for long. */
 export const COPY_SYNC_BYTES: number = 32 * 1024 * 1024;

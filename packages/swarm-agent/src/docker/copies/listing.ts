@@ -1,13 +1,13 @@
 import { spawn } from "node:child_process";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
-import type { Entry } from "./records.ts";
+import type { CopyEntry } from "./records.ts";
 
 /** The `find` format of a stamp: an entry's metadata as one string. Equal stamps mean that the entry is unchanged, unless it changed very recently. */
 const STAMP = "%y %m %U %G %T@ %C@ %D:%i %n %s %b %l";
 
 /** An entry's metadata, parsed from its stamp. */
-export interface Stamp {
-  readonly entry: Entry;
+export interface EntryStat {
+  readonly entry: CopyEntry;
   readonly inode: string;
   readonly links: number;
   readonly size: number;
@@ -15,7 +15,7 @@ export interface Stamp {
   readonly changedAtMs: number;
 }
 
-export function readStamp(stamp: string): Stamp {
+export function readStamp(stamp: string): EntryStat {
   const [
     kind = "",
     mode = "",

@@ -1,10 +1,10 @@
 import type { VolumePoint } from "@waggle/swarm-state";
 import { isSystemError, systemCodeOf, textOf } from "../../errors.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
-import { type Change, type Entry, type Head, readRecords } from "./records.ts";
+import { type CopyRecord, type CopyEntry, type CopyHeader, readRecords } from "./records.ts";
 
 /** The first record of a manifest. */
-export interface Summary extends Head, Pick<VolumePoint, "name" | "origin" | "moment"> {
+export interface CopySummary extends CopyHeader, Pick<VolumePoint, "name" | "origin" | "moment"> {
   readonly isWhole: boolean;
   readonly files: number;
   readonly bytes: number;
@@ -17,24 +17,24 @@ export interface Summary extends Head, Pick<VolumePoint, "name" | "origin" | "mo
 }
 
 /** The size and the digest of a data file. */
-export type FileRecord = Extract<Change, { type: "file" }>;
+export type FileRecord = Extract<CopyRecord, { type: "file" }>;
 
 /** The names and attributes in a copy, and the sizes and digests of its data files. */
 export class Manifest {
-  readonly entries: Map<string, Entry> = new Map<string, Entry>();
+  readonly entries: Map<string, CopyEntry> = new Map<string, CopyEntry>();
   readonly files: Map<number, FileRecord> = new Map<number, FileRecord>();
 
   /** @throws Error if the file is damaged. */
   static async read(path: string): Promise<Manifest> {
     const manifest = new Manifest();
-    for await (const record of readRecords<Change>(path)) {
+    for await (const record of readRecords<CopyRecord>(path)) {
       if (record.type === "end") return manifest;
       manifest.apply(record);
     }
     throw new Error("the list of its files is incomplete");
   }
 
-  apply(change: Change): void {
+  apply(change: CopyRecord): void {
     if (change.type === "file") this.files.set(change.file, change);
     if (change.type !== "entry") return;
     if (change.entry === undefined) this.entries.delete(change.path);
@@ -69,7 +69,7 @@ export class Manifest {
   }
 
   /** Builds the summary, and drops the data files that no entry references. */
-  summarize(head: Head, isWhole: boolean): Summary {
+  summarize(head: CopyHeader, isWhole: boolean): CopySummary {
     this.forgetUnusedContents();
     let bytes = 0;
     for (const { size } of this.files.values()) bytes += size;
@@ -87,7 +87,7 @@ export class Manifest {
     };
   }
 
-  *records(summary: Summary): Generator<object> {
+  *records(summary: CopySummary): Generator<object> {
     yield summary;
     yield* this.files.values();
     for (const [path, entry] of this.entries) yield { type: "entry", path, entry };
@@ -96,8 +96,8 @@ export class Manifest {
 }
 
 /** `undefined` if the manifest is missing, or does not begin with a summary. Rejects if the disk cannot read it. */
-export async function readSummary(path: string): Promise<Summary | undefined> {
-  const records = readRecords<Summary>(path, COPY_BLOCK_BYTES);
+export async function readSummary(path: string): Promise<CopySummary | undefined> {
+  const records = readRecords<CopySummary>(path, COPY_BLOCK_BYTES);
   const first = await records.next().catch((cause: unknown) => {
     const code = systemCodeOf(cause);
     if (!isSystemError(cause) || code === "ENOENT") return undefined;

@@ -3,14 +3,14 @@ import { basename, normalize } from "node:path";
 import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import type { TarEntry } from "@waggle/swarm-state";
-import { wholeArchive } from "@waggle/swarm-state/internal";
+import { validateArchiveStream } from "@waggle/swarm-state/internal";
 import { systemCodeOf } from "../../errors.ts";
 import { DISK_PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { runProgram } from "../../system/run-program.ts";
 import { O_PATH, pathOfHandle } from "../subpaths/open-subpath.ts";
 import { packFolder } from "../volumes/tar.ts";
-import type { Stamp } from "./listing.ts";
-import type { Entry } from "./records.ts";
+import type { EntryStat } from "./listing.ts";
+import type { CopyEntry } from "./records.ts";
 
 /** The type letters of `find`, indexed by the file type bits of a mode. */
 const KINDS = " pc d b f l";
@@ -20,7 +20,7 @@ const KINDS = " pc d b f l";
  * to the files of the host.
  * @param path - Without links, and with one character per byte.
  */
-export function openEntry(path: string, { inode, entry }: Stamp): number | undefined {
+export function openEntry(path: string, { inode, entry }: EntryStat): number | undefined {
   let fd: number;
   try {
     fd = openSync(Buffer.from(path, "latin1"), O_PATH | constants.O_NOFOLLOW);
@@ -41,10 +41,10 @@ export function openEntry(path: string, { inode, entry }: Stamp): number | undef
  * Reads the extended attributes of open entries other than symlinks, by descriptor. Node cannot read them, and tar would read the contents
  * too. So cp first makes empty files with the same attributes, in the new folder `scratch`.
  */
-export async function attributesOf(
-  opened: readonly { readonly fd: number; readonly entry: Entry }[],
+export async function readExtendedAttributes(
+  opened: readonly { readonly fd: number; readonly entry: CopyEntry }[],
   scratch: string,
-): Promise<Map<number, Entry["attributes"]>> {
+): Promise<Map<number, CopyEntry["attributes"]>> {
   const pathsOf = (kinds: string): string[] =>
     opened.filter(({ entry }) => kinds.includes(entry.kind)).map(pathOfHandle);
   // The last part of each path is the descriptor, and cp uses that as the name of the empty file.
@@ -66,8 +66,8 @@ export async function attributesOf(
 async function readAttributes(
   folder: string,
   members: readonly string[],
-): Promise<Map<number, Entry["attributes"]>> {
-  const found = new Map<number, Entry["attributes"]>();
+): Promise<Map<number, CopyEntry["attributes"]>> {
+  const found = new Map<number, CopyEntry["attributes"]>();
   const entry = ({ name, records }: TarEntry): void => {
     const attributes = [...records].filter(([key]) => key.startsWith("SCHILY.xattr."));
     const fd = Number(basename(normalize(name)));
@@ -76,6 +76,6 @@ async function readAttributes(
   // The folder itself is a member too, because tar refuses to make an empty archive.
   const args = ["--no-recursion", "--absolute-names", ".", ...members];
   const archive = packFolder(folder, undefined, args);
-  await finished(Readable.from(wholeArchive(archive, { entry })).resume());
+  await finished(Readable.from(validateArchiveStream(archive, { entry })).resume());
   return found;
 }

@@ -3,8 +3,8 @@ import { onAbort } from "@waggle/swarm-state/internal";
 import { type AgentClock, type AgentTimer, monotonicMs } from "../../clock.ts";
 import { tryKill } from "../../system/processes.ts";
 import { THAW_MARGIN_MS } from "../limits.ts";
-import { freezerState, wordsOf } from "../pauses/freezer.ts";
-import type { Freezer, PauseTurn } from "../pauses/pauses.ts";
+import { freezerState, freezerValuesOf } from "../pauses/freezer.ts";
+import type { Freezer, PauseLock } from "../pauses/pauses.ts";
 
 /** The result of a container pause. */
 export interface PauseResult {
@@ -29,7 +29,7 @@ export interface PauseGuardOptions {
   readonly all: readonly Freezer[];
   readonly maxMs: number;
   /** The pause lock, which the guard releases after thawing. */
-  readonly turn: PauseTurn;
+  readonly turn: PauseLock;
   readonly clock: AgentClock;
 }
 
@@ -138,7 +138,11 @@ export class PauseGuard implements Pause {
 /** The shell gets its own process group: signals for the node must not reach it, and it kills its group when it is done. */
 function startShell(freezers: readonly Freezer[], limitMs: number): ChildProcess {
   const files = freezers.map(({ file }) => file);
-  const env = { PATH: process.env["PATH"], LIMIT: `${limitMs / 1000}`, ...wordsOf(files[0] ?? "") };
+  const env = {
+    PATH: process.env["PATH"],
+    LIMIT: `${limitMs / 1000}`,
+    ...freezerValuesOf(files[0] ?? ""),
+  };
   return spawn("/bin/sh", ["-c", SCRIPT, "waggle-pause", ...files], {
     detached: true,
     stdio: ["pipe", "ignore", "ignore"],

@@ -25,14 +25,14 @@ export async function pauseContainers(
   maxMs: number,
 ): Promise<Pause> {
   const { clock, pauses } = parts;
-  const turn = await pauses.take(containerIds);
+  const lock = await pauses.take(containerIds);
   try {
-    const all = await Promise.all(containerIds.map((id) => freezerOf(parts, id)));
+    const all = await Promise.all(containerIds.map((id) => findContainerFreezer(parts, id)));
     // A container that the user has paused must stay paused afterwards.
     const own = all.filter(({ isPaused }) => !isPaused);
     await pauses.begin(own);
-    if (turn.signal.aborted) throw new TaskAccessError("unavailable", "a container is stopping");
-    const pause = new PauseGuard({ own, all, maxMs, turn, clock });
+    if (lock.signal.aborted) throw new TaskAccessError("unavailable", "a container is stopping");
+    const pause = new PauseGuard({ own, all, maxMs, turn: lock, clock });
     while (!(await pause.areAllFrozen())) {
       await sleep(clock, FREEZE_POLL_MS);
       if (!pause.hasExited) continue;
@@ -41,12 +41,15 @@ export async function pauseContainers(
     }
     return pause;
   } catch (error) {
-    await turn.release();
+    await lock.release();
     return rethrow(error);
   }
 }
 
-async function freezerOf({ engine }: Parts, id: string): Promise<Freezer & { isPaused: boolean }> {
+async function findContainerFreezer(
+  { engine }: Parts,
+  id: string,
+): Promise<Freezer & { isPaused: boolean }> {
   const container = await inspectContainer(engine, id);
   const groups = container?.isRunning === true ? await readProc(container.pid, "cgroup") : "";
   const name = `container ${id.slice(0, 12)}`;

@@ -3,11 +3,11 @@ import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import type { CopiedVolume, Labels } from "@waggle/swarm-state";
 import { isSystemError, systemCodeOf } from "../../errors.ts";
-import { collected } from "../../system/collect.ts";
-import { COPY_RECORD_BYTES_MAX, COPY_SIGN_OF_LIFE_MS, COPY_STEP_BYTES } from "./limits.ts";
+import { withPeriodicGc } from "../../system/periodic-gc.ts";
+import { COPY_RECORD_BYTES_MAX, COPY_KEEPALIVE_MS, COPY_STEP_BYTES } from "./limits.ts";
 
 /** A file, folder, link, pipe or device. Strings have one character per byte, because names need not be UTF-8. */
-export interface Entry {
+export interface CopyEntry {
   /** As `find -type` names it. */
   readonly kind: string;
   readonly mode: number;
@@ -24,7 +24,7 @@ export interface Entry {
 }
 
 /** The first record of a copy. */
-export interface Head {
+export interface CopyHeader {
   readonly type: "head";
   readonly id: string;
   /** The base of an incremental copy. Empty for a full copy. */
@@ -33,7 +33,7 @@ export interface Head {
 }
 
 /** Consecutive blocks of a data file. `at` is a block-aligned byte offset. */
-export interface Blocks {
+export interface BlocksRecord {
   readonly type: "blocks";
   readonly file: number;
   readonly at: number;
@@ -41,11 +41,11 @@ export interface Blocks {
 }
 
 /** The records that a sender makes. A path begins with the name of its volume. */
-export type Change =
-  | Head
-  | Blocks
+export type CopyRecord =
+  | CopyHeader
+  | BlocksRecord
   | { readonly type: "file"; readonly file: number; readonly size: number; readonly digest: string }
-  | { readonly type: "entry"; readonly path: string; readonly entry?: Entry }
+  | { readonly type: "entry"; readonly path: string; readonly entry?: CopyEntry }
   | { readonly type: "busy" }
   | {
       readonly type: "end";
@@ -73,7 +73,7 @@ async function* encoded(records: Many<object>): AsyncGenerator<Buffer> {
     part.write(json, used + LENGTHS_BYTES);
     data?.copy(part, end - dataBytes);
     used = end;
-    if (used < COPY_STEP_BYTES && performance.now() - sinceMs < COPY_SIGN_OF_LIFE_MS) continue;
+    if (used < COPY_STEP_BYTES && performance.now() - sinceMs < COPY_KEEPALIVE_MS) continue;
     yield part.subarray(0, used);
     [used, sinceMs] = [0, performance.now()];
   }
@@ -118,7 +118,7 @@ export async function* readRecords<T>(
   path: string,
   partBytes: number = COPY_STEP_BYTES / 4,
 ): AsyncGenerator<T> {
-  yield* decoded<T>(collected(createReadStream(path, { highWaterMark: partBytes })));
+  yield* decoded<T>(withPeriodicGc(createReadStream(path, { highWaterMark: partBytes })));
 }
 
 /** Whether the error of a read means that the file is missing or malformed, or that the disk has lost one of its blocks. */
@@ -129,7 +129,7 @@ export function isDamage(error: unknown): boolean {
 /** Joins records into parts, and compresses each. */
 export async function* compressed(records: Many<object>, quality: number): AsyncGenerator<Buffer> {
   const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 18 };
-  for await (const part of collected(encoded(records)))
+  for await (const part of withPeriodicGc(encoded(records)))
     yield brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
 }
 
@@ -138,7 +138,7 @@ export function decompressed<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T>
   async function* plain(): AsyncGenerator<Uint8Array> {
     for await (const data of parts) yield brotliDecompressSync(data, options);
   }
-  return decoded(collected(plain()), COPY_RECORD_BYTES_MAX);
+  return decoded(withPeriodicGc(plain()), COPY_RECORD_BYTES_MAX);
 }
 
 /** Encodes records in the wire format: outer records that contain compressed batches of records. */
@@ -150,7 +150,7 @@ export async function* packed(changes: Many<object>): AsyncGenerator<Uint8Array>
   }
 }
 
-export function unpacked<T = Change>(stream: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
+export function unpacked<T = CopyRecord>(stream: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
   async function* parts(): AsyncGenerator<Buffer> {
     for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
       yield data;

@@ -5,18 +5,18 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type CopyBarrier, type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { syncFileSystem } from "../../system/sync.ts";
-import { changedBlocks, type Content } from "./blocks.ts";
-import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS, COPY_SIGN_OF_LIFE_MS } from "./limits.ts";
-import { type Difference, Passes } from "./passes.ts";
-import { type Change, type Head, readRecords, writeRecords } from "./records.ts";
-import { roomIn, withoutRoom } from "./room.ts";
+import { changedBlocks, type DataFileState } from "./blocks.ts";
+import { COPY_PASSES_MAX, COPY_SHORT_PASS_MS, COPY_KEEPALIVE_MS } from "./limits.ts";
+import { type VolumeDiff, ChangeScanner } from "./change-scanner.ts";
+import { type CopyRecord, type CopyHeader, readRecords, writeRecords } from "./records.ts";
+import { createFreeSpaceGuard, translateDiskError } from "./free-space-guard.ts";
 import { SentIndex } from "./sent-index.ts";
 
 /** The Linux file system type of tmpfs, where writes through `mmap` never update timestamps. */
 const TMPFS = 0x01021994;
 
 /** The containers that mount the volumes. */
-export interface Containers {
+export interface SourceContainers {
   /** By id, whether each runs. Leaves out those that have never started. */
   list: () => Promise<ReadonlyMap<string, boolean>>;
   pause: (ids: readonly string[]) => Promise<void>;
@@ -27,33 +27,33 @@ export interface Containers {
 }
 
 /** A volume to copy. `folder` has no link in its path. */
-export type SourceVolume = Head["volumes"][number] & { readonly folder: string };
+export type SourceVolume = CopyHeader["volumes"][number] & { readonly folder: string };
 
 /** The volumes of one copy. */
-export interface Source {
+export interface CopySource {
   readonly volumes: readonly SourceVolume[];
   /** The sender's working folder for this copy store, on the volumes' file system. It contains an index for each copy that the store may hold. */
   readonly workFolder: string;
 }
 
 /** When the node received the copy request. The snapshot time is reported relative to it. */
-export interface Asked {
+export interface RequestTime {
   /** By `process.hrtime`, which all threads share. Default: the start of the sender. */
   readonly askedAtNs?: bigint | undefined;
 }
 
-type Request = Source &
-  Asked &
+type Request = CopySource &
+  RequestTime &
   Pick<CopyRequest, "maxPauseMs" | "isThorough" | "moment" | "mustPause"> & {
     readonly base: string;
   };
 
 /** Yields the records that bring the copy `base` up to date. Each buffer is valid until the next record. Sends as much as possible while the containers run, and pauses them only if files changed in the meantime. */
-export async function* changesOf(
+export async function* streamChanges(
   request: Request,
-  containers: Containers,
+  containers: SourceContainers,
   progress: Progress,
-): AsyncGenerator<Change> {
+): AsyncGenerator<CopyRecord> {
   const { workFolder, volumes, base, askedAtNs = process.hrtime.bigint() } = request;
   const id = randomUUID();
   // On a busy node, the calls to the Engine and the start of this thread have taken seconds.
@@ -67,7 +67,7 @@ export async function* changesOf(
     const described = volumes.map(({ name, identity, labels }) => ({ name, identity, labels }));
     yield { type: "head", id, base: baseIndex === undefined ? "" : base, volumes: described };
 
-    const passes = new Passes(volumes, index, scratch);
+    const passes = new ChangeScanner(volumes, index, scratch);
     const copy = { request, containers, scratch, progress, passes };
     const send = request.moment === undefined ? sendAlone : sendWithOthers;
     const { isWhole, atMs, pauseMs } = yield* send(copy);
@@ -75,7 +75,7 @@ export async function* changesOf(
     await index.write(join(workFolder, id), join(scratch, "index"));
     yield { type: "end", isWhole, pauseMs, afterMs: atMs - startMs };
   } catch (error) {
-    throw withoutRoom(error);
+    throw translateDiskError(error);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -94,25 +94,25 @@ async function openWorkFolder(folder: string, base: string): Promise<SentIndex |
 
 interface Copy {
   readonly request: Request;
-  readonly containers: Containers;
-  readonly passes: Passes;
+  readonly containers: SourceContainers;
+  readonly passes: ChangeScanner;
   readonly scratch: string;
   readonly progress: Progress;
 }
 
 /** The result of sending a copy. `atMs` is its snapshot time. */
-interface Sent {
+interface SendResult {
   readonly isWhole: boolean;
   readonly atMs: number;
   readonly pauseMs: number;
 }
 
-async function* sendAlone(copy: Copy): AsyncGenerator<Change, Sent> {
+async function* sendAlone(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
   return (yield* whileRunning(copy)) ?? (yield* inPause(copy));
 }
 
 /** Sends a snapshot that is consistent with other copies: it is taken when all have reached the barrier `paused`. */
-async function* sendWithOthers(copy: Copy): AsyncGenerator<Change, Sent> {
+async function* sendWithOthers(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
   const { request, passes } = copy;
   let idle = yield* whileRunning(copy);
   const hasWaitedLong = yield* waitAt(copy, "sent");
@@ -134,11 +134,11 @@ async function* sendWithOthers(copy: Copy): AsyncGenerator<Change, Sent> {
 async function* waitAt(
   { request, containers, progress }: Copy,
   barrier: CopyBarrier,
-): AsyncGenerator<Change, boolean> {
+): AsyncGenerator<CopyRecord, boolean> {
   if (request.moment === undefined) return false;
   const passed = containers.waitAt(barrier).then(() => true);
   let hasSent = false;
-  while (!(await Promise.race([passed, delay(COPY_SIGN_OF_LIFE_MS, false)]))) {
+  while (!(await Promise.race([passed, delay(COPY_KEEPALIVE_MS, false)]))) {
     progress();
     hasSent = true;
     yield { type: "busy" };
@@ -152,7 +152,7 @@ async function* whileRunning({
   containers,
   passes,
   progress,
-}: Copy): AsyncGenerator<Change, Sent | undefined> {
+}: Copy): AsyncGenerator<CopyRecord, SendResult | undefined> {
   const before = await containers.list();
   const wereAllStopped = runningIdsOf(before).length === 0;
   const areStillStopped = async () => wereAllStopped && (await areSame(containers, before));
@@ -173,10 +173,10 @@ async function* whileRunning({
 }
 
 /** Captures the remaining changes while the containers are paused. They are sent afterwards, so a slow network does not prolong the pause. */
-async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
+async function* inPause(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
   const { request, containers, passes, scratch, progress } = copy;
   const spool = join(scratch, "spool");
-  const clones = new Map<string, Content>();
+  const clones = new Map<string, DataFileState>();
   // A clone first waits for the dirty pages of its file.
   await sync(request);
   const before = await containers.list();
@@ -190,7 +190,7 @@ async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
       progress();
       if (performance.now() - atMs > request.maxPauseMs) throw tooShort(request);
     });
-    await writeRecords(spool, changes, roomIn(scratch, { isTemporary: true }));
+    await writeRecords(spool, changes, createFreeSpaceGuard(scratch, { isTemporary: true }));
   };
   // The containers must run again before any error is thrown.
   const outcomes = await Promise.allSettled([
@@ -206,13 +206,13 @@ async function* inPause(copy: Copy): AsyncGenerator<Change, Sent> {
       "unavailable",
       "a container started or ended in the pause, or another program wrote",
     );
-  yield* watched(readRecords<Change>(spool), progress);
+  yield* watched(readRecords<CopyRecord>(spool), progress);
   for (const [path, content] of clones) yield* watched(changedBlocks(path, content), progress);
   return { isWhole: true, atMs, pauseMs };
 }
 
 /** Flushes dirty pages, so that the next write through `mmap` updates its file's timestamps. */
-async function sync({ volumes }: Source): Promise<void> {
+async function sync({ volumes }: CopySource): Promise<void> {
   for (const { folder } of volumes) await syncFileSystem(folder);
 }
 
@@ -222,7 +222,7 @@ function runningIdsOf(containers: ReadonlyMap<string, boolean>): string[] {
 
 /** Whether no container has started or ended since. */
 async function areSame(
-  containers: Containers,
+  containers: SourceContainers,
   before: ReadonlyMap<string, boolean>,
 ): Promise<boolean> {
   return [...(await containers.list())].every(([id, isRunning]) => isRunning === before.get(id));
@@ -230,16 +230,16 @@ async function areSame(
 
 /** Calls `check` before it passes each record on. */
 async function* watched(
-  changes: Iterable<Change> | AsyncIterable<Change>,
+  changes: Iterable<CopyRecord> | AsyncIterable<CopyRecord>,
   check: () => void,
-): AsyncGenerator<Change> {
+): AsyncGenerator<CopyRecord> {
   for await (const change of changes) {
     check();
     yield change;
   }
 }
 
-function isEmpty({ changed, removed, problem }: Difference): boolean {
+function isEmpty({ changed, removed, problem }: VolumeDiff): boolean {
   return changed.length === 0 && removed.length === 0 && problem === undefined;
 }
 

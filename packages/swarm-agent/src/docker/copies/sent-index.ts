@@ -1,11 +1,11 @@
 import { rename } from "node:fs/promises";
 import { syncEntries } from "../../system/files.ts";
-import type { Content } from "./blocks.ts";
-import { readStamp, type Stamp } from "./listing.ts";
+import type { DataFileState } from "./blocks.ts";
+import { readStamp, type EntryStat } from "./listing.ts";
 import { isDamage, readRecords, writeRecords } from "./records.ts";
 
 /** An entry as last sent to the copy store. */
-export interface Sent {
+export interface SentEntry {
   readonly stamp: string;
   /** Whether every later change alters the stamp. If not, the entry is read again. */
   readonly isSure: boolean;
@@ -13,7 +13,7 @@ export interface Sent {
   seen: number;
 }
 
-interface Stored extends Omit<Sent, "seen"> {
+interface Stored extends Omit<SentEntry, "seen"> {
   readonly path: string;
   readonly file?: number | undefined;
   readonly data?: Buffer | undefined;
@@ -24,8 +24,8 @@ const END: Stored = { path: "", stamp: "", isSure: false };
 
 /** The sender's index of what a copy store already contains. It is only a cache: without it, a full copy is sent. */
 export class SentIndex {
-  readonly entries: Map<string, Sent> = new Map<string, Sent>();
-  readonly #byInode = new Map<string, Content>();
+  readonly entries: Map<string, SentEntry> = new Map<string, SentEntry>();
+  readonly #byInode = new Map<string, DataFileState>();
   #lastFile = 0;
 
   /** `undefined` if the file is missing or damaged. */
@@ -61,7 +61,7 @@ export class SentIndex {
    * takes over that one's, because programs often save a file in this way.
    * @param changed - The inodes of all changed entries.
    */
-  contentOf(path: string, { inode }: Stamp, changed: ReadonlySet<string>): Content {
+  contentOf(path: string, { inode }: EntryStat, changed: ReadonlySet<string>): DataFileState {
     const content = this.#byInode.get(inode) ??
       this.#takeFromReplacedFile(path, changed) ?? { file: ++this.#lastFile, hashes: "" };
     content.path = path;
@@ -70,7 +70,7 @@ export class SentIndex {
   }
 
   /** Takes the content of the file that had this path, unless that file may still exist under another name. */
-  #takeFromReplacedFile(path: string, changed: ReadonlySet<string>): Content | undefined {
+  #takeFromReplacedFile(path: string, changed: ReadonlySet<string>): DataFileState | undefined {
     const sent = this.entries.get(path);
     if (sent === undefined) return undefined;
     const { inode, links } = readStamp(sent.stamp);

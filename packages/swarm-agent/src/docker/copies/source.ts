@@ -7,12 +7,12 @@ import { listContainers } from "../engine/containers.ts";
 import { type EngineVolume, requireVolume } from "../engine/volumes.ts";
 import type { ExecutorParts } from "../parts.ts";
 import { RUNNING } from "../volumes/engine-calls.ts";
-import { ownLabelsOf } from "../volumes/stage.ts";
+import { ownLabelsOf } from "../volumes/staging-volume.ts";
 import { COPY_INDEX_KEPT_MS } from "./limits.ts";
 import type { Pause } from "./pause-guard.ts";
 import { pauseContainers } from "./pause.ts";
-import { withoutRoom } from "./room.ts";
-import type { Containers, Source, SourceVolume } from "./sender.ts";
+import { translateDiskError } from "./free-space-guard.ts";
+import type { SourceContainers, CopySource, SourceVolume } from "./sender.ts";
 
 /** Name prefix of the sender's working folder, next to the mountpoint of a copied volume. */
 const COPY_PREFIX = "waggle-copy-";
@@ -23,8 +23,8 @@ const IDENTITY_FILE = "waggle-identity";
 export async function openSource(
   parts: ExecutorParts,
   request: CopyRequest,
-  waitAt: Containers["waitAt"],
-): Promise<{ readonly source: Source; readonly containers: Containers }> {
+  waitAt: SourceContainers["waitAt"],
+): Promise<{ readonly source: CopySource; readonly containers: SourceContainers }> {
   const volumes: SourceVolume[] = [];
   let workFolder: string | undefined;
   for (const name of request.names.toSorted()) {
@@ -70,7 +70,7 @@ async function removeOldWorkFolders(parent: string, ownFolder: string): Promise<
 async function provideIdentity(file: string): Promise<string> {
   if ((await readText(file)) === "")
     await writeFileAtomically(file, randomUUID()).catch((error: unknown) => {
-      throw withoutRoom(error);
+      throw translateDiskError(error);
     });
   return readText(file);
 }
@@ -78,7 +78,7 @@ async function provideIdentity(file: string): Promise<string> {
 function containersOf(
   parts: ExecutorParts,
   { names, maxPauseMs }: CopyRequest,
-): Omit<Containers, "waitAt"> {
+): Omit<SourceContainers, "waitAt"> {
   let pause: Pause | undefined;
   return {
     list: async () => {

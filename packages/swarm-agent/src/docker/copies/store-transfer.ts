@@ -6,15 +6,15 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { ignoreMissing, syncEntries } from "../../system/files.ts";
 import { syncFileSystem } from "../../system/sync.ts";
-import { changedBlocks, digestOf, hashesOf } from "./blocks.ts";
+import { changedBlocks, digestOf, readBlockHashes } from "./blocks.ts";
 import { writeInto } from "./file-writer.ts";
 import { COPY_BLOCK_BYTES } from "./limits.ts";
-import type { Change } from "./records.ts";
-import { roomIn } from "./room.ts";
+import type { CopyRecord } from "./records.ts";
+import { createFreeSpaceGuard } from "./free-space-guard.ts";
 
 /** A copy store is sent as its size, then the content and the name of each file, and then the number of its files. */
 export type StoreRecord =
-  | Change
+  | CopyRecord
   | { readonly type: "size"; readonly bytes: number }
   | { readonly type: "name"; readonly path: string; readonly mtimeMs: number }
   | { readonly type: "count"; readonly files: number };
@@ -31,7 +31,7 @@ export async function* recordsOfStore(
   progress: Progress,
 ): AsyncGenerator<StoreRecord> {
   const version = versionOf(folder);
-  const paths = await filesOf(folder);
+  const paths = await listStoreFiles(folder);
   let bytes = 0;
   for (const path of paths) {
     const { size, blocks } = statSync(join(folder, path));
@@ -45,7 +45,8 @@ export async function* recordsOfStore(
     }
     yield { type: "name", path, mtimeMs: statSync(join(folder, path)).mtimeMs };
   }
-  const isSame = versionOf(folder) === version && (await filesOf(folder)).join() === paths.join();
+  const isSame =
+    versionOf(folder) === version && (await listStoreFiles(folder)).join() === paths.join();
   if (!isSame) throw new TaskAccessError("unavailable", "the copy changed while it was sent");
   yield { type: "count", files: paths.length };
 }
@@ -73,7 +74,10 @@ async function writeFiles(
   records: AsyncIterable<StoreRecord>,
   progress: Progress,
 ): Promise<void> {
-  const reserve = roomIn(folder, { isTemporary: false, afterStep: () => syncFileSystem(folder) });
+  const reserve = createFreeSpaceGuard(folder, {
+    isTemporary: false,
+    afterStep: () => syncFileSystem(folder),
+  });
   const unnamed = join(folder, String(UNNAMED));
   let [digest, files] = ["", -1];
   for await (const record of records) {
@@ -88,14 +92,14 @@ async function writeFiles(
     } else if (record.type === "name") {
       const { path, mtimeMs } = record;
       if (!STORE_FILE.test(path)) throw new TaskAccessError("failed", `a copy has no file ${path}`);
-      if (digestOf(hashesOf(unnamed, progress)) !== digest)
+      if (digestOf(readBlockHashes(unnamed, progress)) !== digest)
         throw new TaskAccessError("unavailable", `${path} differs from the original`);
       // The store uses these timestamps to detect manual changes.
       utimesSync(unnamed, mtimeMs / 1_000, mtimeMs / 1_000);
       renameSync(unnamed, join(folder, path));
     }
   }
-  if ((await filesOf(folder)).length !== files)
+  if ((await listStoreFiles(folder)).length !== files)
     throw new TaskAccessError("unavailable", "the copy is incomplete");
 }
 
@@ -107,7 +111,7 @@ function versionOf(folder: string): string {
   return `${ino} ${mtimeMs}`;
 }
 
-async function filesOf(folder: string): Promise<string[]> {
+async function listStoreFiles(folder: string): Promise<string[]> {
   const paths = await readdir(folder);
   for (const inner of FOLDERS)
     for (const name of (await readdir(join(folder, inner)).catch(ignoreMissing)) ?? [])

@@ -1,6 +1,6 @@
 // Writes tar headers for the entries of a copy. `tar-stream` can write only UTF-8, but names and attributes may be any bytes.
 import { TAR_BLOCK_BYTES, tarChecksumOf } from "@waggle/swarm-state/internal";
-import type { Entry } from "./records.ts";
+import type { CopyEntry } from "./records.ts";
 
 /** The types of tar, by those of `find`. */
 const TYPES: Readonly<Record<string, string>> = {
@@ -19,7 +19,7 @@ const EXTENDED_HEADER_TYPE = "x";
 const OFFSETS = { mode: 100, checksum: 148, magic: 257, deviceMajor: 329 };
 
 /** An extended header with the entry's path, owner, time and attributes, and then the header that it describes. */
-export function headerOf(path: string, entry: Entry): Buffer {
+export function headerOf(path: string, entry: CopyEntry): Buffer {
   const { kind, mode, uid, gid, mtime, target, device = 0, attributes = [] } = entry;
   const fields = { path, uid, gid, mtime, ...(target === "" ? {} : { linkpath: target }) };
   const records = [...Object.entries(fields), ...attributes].map(recordOf).join("");

@@ -10,17 +10,17 @@ import type {
   UnpackOptions,
 } from "@waggle/swarm-state";
 import {
-  fromSentError,
+  deserializeError,
   onAbort,
   type Progress,
-  type SentError,
+  type SerializedError,
 } from "@waggle/swarm-state/internal";
-import { collected } from "../../system/collect.ts";
+import { withPeriodicGc } from "../../system/periodic-gc.ts";
 import { pathExistsSync } from "../../system/files.ts";
 import { COPY_HEAP_MB_MAX } from "./limits.ts";
-import type { Asked, Containers, Source } from "./sender.ts";
-import type { Received } from "./store.ts";
-import type { Unpacked } from "./unpack.ts";
+import type { RequestTime, SourceContainers, CopySource } from "./sender.ts";
+import type { ReceiveResult } from "./copy-store.ts";
+import type { UnpackedVolume } from "./unpack.ts";
 
 /** The worker thread's entry point. A bundled build must ship it beside its other files. */
 const FILE = new URL(
@@ -29,14 +29,14 @@ const FILE = new URL(
 );
 
 /** The jobs that a copy thread can run. `folder` is the path of a copy store. */
-export interface Jobs {
+export interface CopyJobs {
   inspect(request: InStore): Promise<StoredCopy | undefined>;
-  send(request: CopyRequest & Source & Asked & { readonly base: string }): Promise<void>;
-  receive(request: InStore<CopyRequest>): Promise<Received>;
-  copyHere(request: InStore<CopyRequest & Source & Asked>): Promise<Received>;
+  send(request: CopyRequest & CopySource & RequestTime & { readonly base: string }): Promise<void>;
+  receive(request: InStore<CopyRequest>): Promise<ReceiveResult>;
+  copyHere(request: InStore<CopyRequest & CopySource & RequestTime>): Promise<ReceiveResult>;
   unpack(
     request: InStore<UnpackOptions & { readonly stages: readonly CopyStage[] }>,
-  ): Promise<Unpacked[]>;
+  ): Promise<UnpackedVolume[]>;
   readPoint(request: InStore<PointRequest>): Promise<void>;
   check(request: InStore): Promise<void>;
   sendStore(request: InStore): Promise<void>;
@@ -44,26 +44,26 @@ export interface Jobs {
 }
 
 export interface Start {
-  readonly name: keyof Jobs;
+  readonly name: keyof CopyJobs;
   readonly request: unknown;
   /** Shared cancellation flag, set to 1 to stop the job. A busy thread would not receive a message. */
   readonly stop: Int32Array;
 }
 
-/** A message from the worker thread. Only calls to `Containers` get a response. */
-export type Message =
+/** A message from the worker thread. Only calls to `SourceContainers` get a response. */
+export type CopyThreadMessage =
   | { readonly type: "progress" }
   | { readonly type: "result"; readonly value: unknown }
-  | { readonly type: "error"; readonly error: SentError }
-  | { readonly type: keyof Containers; readonly args: readonly unknown[] };
+  | { readonly type: "error"; readonly error: SerializedError }
+  | { readonly type: keyof SourceContainers; readonly args: readonly unknown[] };
 
 type InStore<T = unknown> = T & { readonly folder: string };
 
 /** The streams and callbacks of a job. */
-export interface Ends {
+export interface JobConnections {
   readonly signal?: AbortSignal;
   readonly progress?: Progress;
-  readonly containers?: Containers;
+  readonly containers?: SourceContainers;
   readonly input?: AsyncIterable<Uint8Array>;
   /** The job's output, which is left open. Destroying it stops the job. */
   readonly output?: Writable;
@@ -73,20 +73,20 @@ export interface Ends {
  * Runs a job in a thread of its own, and settles when that has ended. Its blocking calls cost a fraction of asynchronous ones,
  * and delay neither heartbeats nor Raft's writes. A thread cannot outlive the node, as a process could.
  */
-export async function inThread<Name extends keyof Jobs>(
+export async function runInThread<Name extends keyof CopyJobs>(
   name: Name,
-  request: Parameters<Jobs[Name]>[0],
-  ends: Ends,
-): Promise<Awaited<ReturnType<Jobs[Name]>>> {
+  request: Parameters<CopyJobs[Name]>[0],
+  ends: JobConnections,
+): Promise<Awaited<ReturnType<CopyJobs[Name]>>> {
   if (!pathExistsSync(FILE))
     throw new TaskAccessError("unimplemented", `its program lacks the file ${FILE.pathname}`);
   const thread = new JobThread(name, request, ends);
-  return (await thread.untilEnded()) as Awaited<ReturnType<Jobs[Name]>>;
+  return (await thread.untilEnded()) as Awaited<ReturnType<CopyJobs[Name]>>;
 }
 
 /** A thread with one job, seen from the main thread. */
 class JobThread {
-  readonly #ends: Ends;
+  readonly #ends: JobConnections;
   readonly #stop = new Int32Array(new SharedArrayBuffer(4));
   readonly #worker: Worker & { readonly stdin: Writable };
   readonly #forgetSignal: () => void;
@@ -94,7 +94,7 @@ class JobThread {
   #failure: Error | undefined;
   #result: { readonly value: unknown } | undefined;
 
-  constructor(name: keyof Jobs, request: unknown, ends: Ends) {
+  constructor(name: keyof CopyJobs, request: unknown, ends: JobConnections) {
     this.#ends = ends;
     this.#worker = new Worker(FILE, {
       workerData: { name, request, stop: this.#stop } satisfies Start,
@@ -106,7 +106,7 @@ class JobThread {
     this.#connectInput();
     this.#connectOutput();
     this.#worker.on("error", (error: Error) => this.#interrupt(error));
-    this.#worker.on("message", (message: Message) => this.#handle(message));
+    this.#worker.on("message", (message: CopyThreadMessage) => this.#handle(message));
   }
 
   /** Resolves to the result of the job. It ends a pause that the job has left. Call it immediately, and only once. */
@@ -124,7 +124,7 @@ class JobThread {
     const { input } = this.#ends;
     const { stdin } = this.#worker;
     if (input === undefined) return;
-    pipeline(collected(input), stdin, { end: false }).then(
+    pipeline(withPeriodicGc(input), stdin, { end: false }).then(
       () => stdin.end(),
       (error: unknown) => this.#interrupt(error as Error),
     );
@@ -140,15 +140,15 @@ class JobThread {
     this.#worker.stdout.pipe(output, { end: false });
   }
 
-  #handle(message: Message): void {
+  #handle(message: CopyThreadMessage): void {
     if (message.type === "progress") this.#ends.progress?.();
     else if (message.type === "result") this.#result = message;
-    else if (message.type === "error") this.#interrupt(fromSentError(message.error));
+    else if (message.type === "error") this.#interrupt(deserializeError(message.error));
     else void this.#answer(message.type, message.args);
   }
 
   /** Handles a call from the thread. Always responds, even after an error, because the thread is waiting. */
-  async #answer(method: keyof Containers, args: readonly unknown[]): Promise<void> {
+  async #answer(method: keyof SourceContainers, args: readonly unknown[]): Promise<void> {
     const call = this.#ends.containers?.[method] as (...args: unknown[]) => Promise<unknown>;
     const answer = await call(...args).catch((error: unknown) => this.#interrupt(error as Error));
     this.#worker.postMessage(answer);

@@ -14,12 +14,12 @@ import { runProgram } from "../../system/run-program.ts";
 import { unpackFolder } from "../volumes/tar.ts";
 import { changedBlocks } from "./blocks.ts";
 import { writeInto } from "./file-writer.ts";
-import type { Manifest, Summary } from "./manifest.ts";
-import { writeNote } from "./note.ts";
-import { Chain } from "./points/chain.ts";
-import type { Entry } from "./records.ts";
-import { isDiskFull, roomIn } from "./room.ts";
-import type { Store } from "./store.ts";
+import type { Manifest, CopySummary } from "./manifest.ts";
+import { writeCopyStatus } from "./copy-status.ts";
+import { DeltaChain } from "./points/delta-chain.ts";
+import type { CopyEntry } from "./records.ts";
+import { isDiskFull, createFreeSpaceGuard } from "./free-space-guard.ts";
+import type { CopyStore } from "./copy-store.ts";
 import { headerOf } from "./tar-headers.ts";
 
 /** Folders inside the store: one has a folder for each volume, and one has an empty file with the attributes of each data file. */
@@ -32,7 +32,7 @@ const OWN_CONTENTS_FOLDER = "unpacked/data";
 const HEADERS_AT_ONCE = 64;
 
 /** An unpacked folder, ready to be moved into a staging volume. */
-export interface Unpacked extends CopyStage {
+export interface UnpackedVolume extends CopyStage {
   readonly labels: Labels;
   readonly folder: string;
 }
@@ -42,18 +42,21 @@ export interface Unpacked extends CopyStage {
  * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(
-  store: Store,
+  store: CopyStore,
   stages: readonly CopyStage[],
   progress: Progress,
   { check }: UnpackOptions = {},
-): Promise<Unpacked[]> {
-  const summary = await requireSoundCopy(store, stages, check);
+): Promise<UnpackedVolume[]> {
+  const summary = await requireIntactCopy(store, stages, check);
   const manifest = await store.manifest(summary.id);
   const keepsPoints = summary.storeMs !== undefined;
   const hasOwnFiles = keepsPoints && (await copyContents(store, manifest, { check, progress }));
   const contents = hasOwnFiles ? OWN_CONTENTS_FOLDER : "data";
   if (!hasOwnFiles)
-    await writeNote(store.folder, { id: summary.id, moveIds: stages.map(({ moveId }) => moveId) });
+    await writeCopyStatus(store.folder, {
+      id: summary.id,
+      moveIds: stages.map(({ moveId }) => moveId),
+    });
   if (check === "none") createMissing(join(store.folder, contents), manifest);
   await createEntries(store.folder, archiveOf(manifest, contents, progress));
   if (summary.files > 0) await giveContentsTheirAttributes(store.folder, contents);
@@ -73,11 +76,11 @@ export async function unpackStore(
 }
 
 /** @throws TaskAccessError unless the store has a consistent copy, whose files have not changed since. */
-async function requireSoundCopy(
-  store: Store,
+async function requireIntactCopy(
+  store: CopyStore,
   stages: readonly CopyStage[],
   check: UnpackOptions["check"],
-): Promise<Summary> {
+): Promise<CopySummary> {
   const copy = await store.inspect();
   if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
   const { summary, damage, note } = copy;
@@ -89,20 +92,20 @@ async function requireSoundCopy(
   const isSameMoveAgain = stages.some(({ moveId }) => note?.moveIds?.includes(moveId));
   // Tasks may have written to the files that another move has unpacked.
   const wasUsedByOtherMove = note !== undefined && !isSameMoveAgain;
-  const isInDoubt = damage !== undefined || wasUsedByOtherMove;
-  if (check === "all" || (check === undefined && isInDoubt)) await store.verify(summary);
+  const isSuspect = damage !== undefined || wasUsedByOtherMove;
+  if (check === "all" || (check === undefined && isSuspect)) await store.verify(summary);
   return summary;
 }
 
 /** Duplicates the data files, because recovery points depend on them and a task must not modify them. If disk space is short, drops the recovery points instead, because the service must run. Resolves to whether it duplicated them. */
 async function copyContents(
-  { folder }: Store,
+  { folder }: CopyStore,
   { files }: Manifest,
   { check, progress }: UnpackOptions & { readonly progress: Progress },
 ): Promise<boolean> {
-  const chain = new Chain(folder);
+  const chain = new DeltaChain(folder);
   const copies = join(folder, OWN_CONTENTS_FOLDER);
-  const reserveRoom = roomIn(folder, { isTemporary: false });
+  const reserveSpace = createFreeSpaceGuard(folder, { isTemporary: false });
   try {
     mkdirSync(copies, { recursive: true });
     for (const { file } of files.values()) {
@@ -110,7 +113,7 @@ async function copyContents(
       if (check === "none" && !pathExistsSync(path)) continue;
       for (const change of changedBlocks(path, { file, hashes: "" })) {
         progress();
-        if (change.type === "blocks") await reserveRoom(change.data.length);
+        if (change.type === "blocks") await reserveSpace(change.data.length);
         if (change.type === "blocks" || change.type === "file") writeInto(copies, change);
       }
     }
@@ -119,7 +122,7 @@ async function copyContents(
     if (!isDiskFull(error)) throw error;
     rmSync(copies, { recursive: true, force: true });
     for (const { path } of await chain.links()) rmSync(path);
-    await chain.noteGivingUp();
+    await chain.recordEviction();
     return false;
   }
 }
@@ -169,6 +172,6 @@ function* archiveOf(
   yield Buffer.concat([...headers, endOfArchive]);
 }
 
-function asHardLink(entry: Entry, target: string): Entry {
+function asHardLink(entry: CopyEntry, target: string): CopyEntry {
   return { ...entry, kind: "hard", target, attributes: [] };
 }

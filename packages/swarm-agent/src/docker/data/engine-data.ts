@@ -1,10 +1,10 @@
-import { type DataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
+import { type NodeDataAccess, type DataFacts, TaskAccessError } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
 import { textOf } from "../../errors.ts";
 import { diskUsage } from "../../system/disk-usage.ts";
 import { isEmptyFolder } from "../../system/files.ts";
 import { listContainers, removeContainer } from "../engine/containers.ts";
-import { isEngineAway, isRefusal } from "../engine/errors.ts";
+import { isEngineUnreachable, isRefusal } from "../engine/errors.ts";
 import { deleteVolume, inspectVolume, parseVolumes } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
 import {
@@ -14,7 +14,7 @@ import {
   MEASURED_PLACES_MAX,
 } from "../limits.ts";
 import type { ExecutorParts } from "../parts.ts";
-import { lastChangeOf } from "./last-change.ts";
+import { findLastChange } from "./last-change.ts";
 import { keepLogs } from "../volumes/engine-calls.ts";
 
 type Parts = Pick<ExecutorParts, "engine" | "clock" | "disks">;
@@ -23,7 +23,7 @@ type Parts = Pick<ExecutorParts, "engine" | "clock" | "disks">;
 type Count = Pick<DataFacts, "bytes" | "changedAtMs">;
 
 /** Measures the volumes of a Docker Engine and the paths of its machine, and deletes volumes. */
-export class EngineData implements DataAccess {
+export class EngineData implements NodeDataAccess {
   readonly #parts: Parts;
   readonly #hasEnded: (taskId: string) => boolean;
   readonly #counting = new Map<string, Promise<Count>>();
@@ -108,7 +108,7 @@ export class EngineData implements DataAccess {
     const endMs = clock.now() + MEASURE_MS_MAX;
     const [bytes, changedAtMs] = await Promise.all([
       diskUsage([folder], MEASURE_MS_MAX),
-      lastChangeOf(folder, () => clock.now() > endMs),
+      findLastChange(folder, () => clock.now() > endMs),
     ]);
     return { bytes, changedAtMs };
   }
@@ -125,6 +125,6 @@ export class EngineData implements DataAccess {
 
 function rethrow(cause: unknown): never {
   // A container that the agent is removing just now still has its volumes.
-  const mayPass = isEngineAway(cause) || isRefusal(cause, 409, /in use|being used/i);
-  throw new TaskAccessError(mayPass ? "unavailable" : "failed", textOf(cause), { cause });
+  const isTransient = isEngineUnreachable(cause) || isRefusal(cause, 409, /in use|being used/i);
+  throw new TaskAccessError(isTransient ? "unavailable" : "failed", textOf(cause), { cause });
 }

@@ -7,7 +7,7 @@ import { systemCodeOf } from "../../errors.ts";
  * copies was written last. Links are not followed.
  * @returns `undefined` if a part cannot be read, or if `isLate` has ended the search.
  */
-export async function lastChangeOf(
+export async function findLastChange(
   folder: string,
   isLate: () => boolean,
 ): Promise<number | undefined> {

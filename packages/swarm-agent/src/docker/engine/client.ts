@@ -11,7 +11,7 @@ import {
   CALL_TIMEOUT_MS,
   ENGINE_SILENCE_MS,
   SLOW_START_MS,
-  STARTS_AT_ONCE_PER_CORE,
+  CONCURRENT_STARTS_PER_CORE,
 } from "../limits.ts";
 import { createSender, readBody, type Send } from "./connection.ts";
 import type { Method, SendOptions } from "./connection.ts";
@@ -70,7 +70,7 @@ export class EngineClient {
   constructor(socketPath: string, clock: AgentClock) {
     this.#request = createSender(socketPath);
     this.#clock = clock;
-    this.starts = new StartQueue(clock, STARTS_AT_ONCE_PER_CORE * availableParallelism());
+    this.starts = new StartQueue(clock, CONCURRENT_STARTS_PER_CORE * availableParallelism());
   }
 
   /** Minor version of the API: 41 means 1.41. */

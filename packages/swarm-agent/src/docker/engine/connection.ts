@@ -1,7 +1,7 @@
 import { Agent, type IncomingMessage, request } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { ExecutorError, systemCodeOf, textOf } from "../../errors.ts";
-import { ANSWER_BYTES_MAX, CALLS_AT_ONCE_MAX, JSON_LINE_BYTES_MAX } from "../limits.ts";
+import { RESPONSE_BYTES_MAX, CONCURRENT_CALLS_MAX, JSON_LINE_BYTES_MAX } from "../limits.ts";
 import { EngineError } from "./errors.ts";
 
 export type Method = "GET" | "HEAD" | "POST" | "PUT" | "DELETE";
@@ -14,7 +14,7 @@ export interface SendOptions {
   readonly upgrade?: boolean | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly signal: AbortSignal;
-  /** Whether the call counts for {@link CALLS_AT_ONCE_MAX}. Long calls do not. */
+  /** Whether the call counts for {@link CONCURRENT_CALLS_MAX}. Long calls do not. */
   readonly inTurn: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface SendOptions {
 export type Send = (method: Method, path: string, options: SendOptions) => Promise<IncomingMessage>;
 
 export function createSender(socketPath: string): Send {
-  const agent = new Agent({ keepAlive: false, maxSockets: CALLS_AT_ONCE_MAX });
+  const agent = new Agent({ keepAlive: false, maxSockets: CONCURRENT_CALLS_MAX });
   return (method, path, { body, archive, upgrade = false, headers, signal, inTurn }) =>
     new Promise((resolve, reject) => {
       const content = body === undefined ? undefined : JSON.stringify(body);
@@ -75,8 +75,8 @@ export async function readBody(response: IncomingMessage): Promise<string> {
   try {
     for await (const chunk of response as AsyncIterable<Buffer>) {
       length += chunk.length;
-      if (length > ANSWER_BYTES_MAX) {
-        throw new EngineError(500, `the Docker Engine sent more than ${ANSWER_BYTES_MAX} bytes`);
+      if (length > RESPONSE_BYTES_MAX) {
+        throw new EngineError(500, `the Docker Engine sent more than ${RESPONSE_BYTES_MAX} bytes`);
       }
       chunks.push(chunk);
     }

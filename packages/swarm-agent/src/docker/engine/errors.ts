@@ -14,7 +14,7 @@ export class EngineError extends Error {
 }
 
 /** Whether the response is missing or incomplete because the Engine is down. */
-export function isEngineAway(error: unknown): boolean {
+export function isEngineUnreachable(error: unknown): boolean {
   return error instanceof EngineError && error.status === 0;
 }
 
@@ -38,7 +38,7 @@ export function isPruned(error: unknown): boolean {
 }
 
 /** Errors that do not depend on the task. A retry may succeed. */
-const PASSING =
+const TRANSIENT_ERRORS =
   /no space left on device|timed? ?out|deadline exceeded|connection (?:refused|reset)|\bEOF\b|unavailable|no such host|temporary failure|too many ?requests/i;
 
 /**
@@ -53,7 +53,9 @@ export function toStepError(
 ): unknown {
   if (!(error instanceof EngineError)) return error;
   const isPassing =
-    error.status === 0 || isPruned(error) || (error.status >= 500 && PASSING.test(error.message));
+    error.status === 0 ||
+    isPruned(error) ||
+    (error.status >= 500 && TRANSIENT_ERRORS.test(error.message));
   const text = error.status === 0 ? error.message : `${what}${error.message}`;
   return new ExecutorError(isPassing ? "temporary" : code, text, {
     cause: error,

@@ -17,7 +17,7 @@ import { HOST_PID_FEATURE } from "@waggle/swarm-state/internal";
 import { at, listAt, numberAt, textAt } from "../../base/json.ts";
 import type { ExecutorDescription } from "../../executor.ts";
 import type { EngineClient } from "./client.ts";
-import { isEngineAway } from "./errors.ts";
+import { isEngineUnreachable } from "./errors.ts";
 
 const TYPES = ["Volume", "Network", "Log"] as const;
 
@@ -32,7 +32,7 @@ async function readPlugins(
 ): Promise<readonly EnginePlugin[]> {
   // Podman and some proxies refuse this route.
   const installed = await engine.call("GET", "/plugins", { signal }).catch((error: unknown) => {
-    if (isEngineAway(error)) throw error;
+    if (isEngineUnreachable(error)) throw error;
   });
   const enabled = listAt(installed).filter((plugin) => at(plugin, "Enabled") === true);
   return TYPES.flatMap((type) => {

@@ -29,7 +29,7 @@ interface PulseOptions extends EngineContext {
 }
 
 /** Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it were down. A response to any call counts as liveness, so a busy Engine is not affected. */
-async function watchPulse({ engine, clock, signal, onChange }: PulseOptions): Promise<void> {
+async function watchLiveness({ engine, clock, signal, onChange }: PulseOptions): Promise<void> {
   let answers = engine.answers();
   // Counted in intervals, so that time in which this process was frozen does not count.
   let silentMs = 0;
@@ -158,7 +158,7 @@ export class EngineWatch {
       this.#running = new AbortController();
       const { signal } = this.#running;
       void this.#run(signal);
-      void watchPulse({
+      void watchLiveness({
         ...this.#options,
         signal,
         onChange: (isSilent) => this.#learn(() => (this.#isSilent = isSilent)),

@@ -1,6 +1,6 @@
 import type { ImageRequest, Task } from "@waggle/swarm-state";
 import {
-  IMAGE_MARKS,
+  IMAGE_MARKER_REPOSITORIES,
   imageCopyOf,
   imageRequestOf,
   orAborted,
@@ -23,7 +23,7 @@ interface Wanted {
   readonly image: string;
   /** The header `X-Registry-Auth`. Empty: none. */
   readonly registryAuth: string;
-  /** One of `IMAGE_MARKS`. Only for Compose services. */
+  /** One of `IMAGE_MARKER_REPOSITORIES`. Only for Compose services. */
   readonly mark?: string;
 }
 
@@ -62,7 +62,7 @@ export class ImageStore {
       (await this.#firstHere([image, request.givenImage], options.signal))
     )
       return;
-    const mark = IMAGE_MARKS[copy === undefined ? "pulled" : "copied"];
+    const mark = IMAGE_MARKER_REPOSITORIES[copy === undefined ? "pulled" : "copied"];
     try {
       if (pullPolicy === "never" && storedImageDigest(image) === undefined) throw notHere(request);
       await this.#provide({ image, registryAuth, ...(isCompose && { mark }) }, options);

@@ -1,4 +1,8 @@
-import { IMAGE_MARKS, STORED_IMAGE_HOST, storedImageDigest } from "@waggle/swarm-state/internal";
+import {
+  IMAGE_MARKER_REPOSITORIES,
+  STORED_IMAGE_HOST,
+  storedImageDigest,
+} from "@waggle/swarm-state/internal";
 import type { ArtifactSource } from "../../artifacts.ts";
 import { listAt, textAt } from "../../base/json.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
@@ -38,7 +42,8 @@ export class StoredImages {
   use(image: string): void {
     this.#unusedSinceMs.delete(engineImageName(image));
     const [, digest] = image.split("@sha256:");
-    for (const mark of Object.values(IMAGE_MARKS)) this.#unusedSinceMs.delete(`${mark}:${digest}`);
+    for (const mark of Object.values(IMAGE_MARKER_REPOSITORIES))
+      this.#unusedSinceMs.delete(`${mark}:${digest}`);
   }
 
   /** Gives the image the name {@link engineImageName}. @throws EngineError, ExecutorError. */
@@ -103,7 +108,7 @@ export class StoredImages {
     const inRegistry = [...new Set([...listAt(image, "RepoDigests"), ...listAt(image, "RepoTags")])]
       .map(String)
       .filter((each) => !isOwn(each) && each.endsWith(`@sha256:${tag}`));
-    const { pulled, copied } = IMAGE_MARKS;
+    const { pulled, copied } = IMAGE_MARKER_REPOSITORIES;
     if (repository === pulled)
       for (const each of inRegistry) await engine.call("GET", `/distribution/${each}/json`);
     // A task may have asked for the image meanwhile.

@@ -1,12 +1,12 @@
 import type { IncomingMessage } from "node:http";
 import { ExecutorError } from "../../errors.ts";
-import { logTurns } from "../../execution/turns.ts";
+import { logSlicer } from "../../execution/time-slicers.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { cutOff } from "../engine/connection.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer, pathOf } from "../engine/containers.ts";
-import { isEngineAway, isRefusal, toStepError } from "../engine/errors.ts";
+import { isEngineUnreachable, isRefusal, toStepError } from "../engine/errors.ts";
 import { BACKLOG_BYTES_MAX, LINE_OVERHEAD_BYTES, RESUMED_LINES_MAX } from "../limits.ts";
 import { createRepeatFinder, joinLines, type StampedLine } from "./lines.ts";
 import { framedPayloads, terminalPayloads } from "./payloads.ts";
@@ -74,7 +74,7 @@ export async function* readContainerLog(read: ReadLogOptions): AsyncGenerator<Lo
         }
         return;
       } catch (error) {
-        if (signal.aborted || !follow || !isEngineAway(error)) throw error;
+        if (signal.aborted || !follow || !isEngineUnreachable(error)) throw error;
       }
       // Resolves when the Engine responds again.
       await read.watch.until(() => true, signal);
@@ -136,7 +136,7 @@ async function* linesFrom(
   const mayRepeat = read.options.follow && (await read.engine.apiMinor()) < ROTATION_FIXED_SINCE;
   const isRepeated = mayRepeat ? createRepeatFinder() : () => false;
   const body = await open(read, hasLogAttributes, position);
-  const chunks = inTurns(body);
+  const chunks = timeSliced(body);
   const payloads = hasTerminal
     ? terminalPayloads(chunks, hasLogAttributes)
     : framedPayloads(chunks);
@@ -154,9 +154,9 @@ async function* linesFrom(
   }
 }
 
-async function* inTurns(body: IncomingMessage): AsyncGenerator {
+async function* timeSliced(body: IncomingMessage): AsyncGenerator {
   for await (const chunk of body) {
-    await logTurns.pause();
+    await logSlicer.pause();
     yield chunk;
   }
 }

@@ -25,7 +25,10 @@ export async function findFreezer(
 }
 
 /** The values that freeze and thaw a cgroup through this file. */
-export function wordsOf(file: string): { readonly FROZEN: string; readonly THAWED: string } {
+export function freezerValuesOf(file: string): {
+  readonly FROZEN: string;
+  readonly THAWED: string;
+} {
   return file.endsWith(V1_FILE)
     ? { FROZEN: "FROZEN", THAWED: "THAWED" }
     : { FROZEN: "1", THAWED: "0" };
@@ -34,7 +37,7 @@ export function wordsOf(file: string): { readonly FROZEN: string; readonly THAWE
 /** A group that is gone counts as thawed. */
 export async function freezerState(file: string): Promise<"thawed" | "freezing" | "frozen"> {
   const word = (await readKernelFile(file)).trim();
-  if (word === "" || word === wordsOf(file).THAWED) return "thawed";
+  if (word === "" || word === freezerValuesOf(file).THAWED) return "thawed";
   const events = word === "1" ? await readKernelFile(join(file, "../cgroup.events")) : "";
   return word === "FROZEN" || events.includes("frozen 1") ? "frozen" : "freezing";
 }

@@ -7,7 +7,12 @@ import { readText } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Period } from "../engine/container.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import { LOOK_AGAIN_MS, PAUSE_DELAY_MS_MAX, PAUSES_KEPT_MAX, PAUSES_KEPT_MS } from "../limits.ts";
+import {
+  INSPECT_RETRY_MS,
+  PAUSE_DELAY_MS_MAX,
+  PAUSES_KEPT_MAX,
+  PAUSES_KEPT_MS,
+} from "../limits.ts";
 
 /** A container, and the file of its control group that freezes it. */
 export interface Freezer {
@@ -16,7 +21,7 @@ export interface Freezer {
 }
 
 /** An exclusive lock for pausing a set of containers. */
-export interface PauseTurn {
+export interface PauseLock {
   /** Aborted when one of them is to be stopped. */
   readonly signal: AbortSignal;
   /** Thaws those that are still frozen, and resolves to whether there were any. Never rejects. */
@@ -30,10 +35,10 @@ interface History {
 }
 
 /** Tracks when containers were paused for volume copies, and persists that for the next agent. */
-export class Pauses {
+export class PauseRegistry {
   readonly #parts: { readonly engine: EngineClient; readonly clock: AgentClock };
   readonly #path: string | undefined;
-  readonly #turns = new Map<string, { stop: AbortController; over: Promise<void> }>();
+  readonly #locks = new Map<string, { stop: AbortController; over: Promise<void> }>();
   readonly #stopping = new Set<string>();
   readonly #holds = new Set<{ id: string; over: Promise<void> }>();
   readonly #inOrder = atMost(1);
@@ -61,17 +66,17 @@ export class Pauses {
   }
 
   /** Acquires the pause lock for the containers. Then waits, with a deadline, for commands that are starting in them. */
-  async take(ids: readonly string[]): Promise<PauseTurn> {
-    const other = ids.map((id) => this.#turns.get(id)).find((turn) => turn !== undefined);
+  async take(ids: readonly string[]): Promise<PauseLock> {
+    const other = ids.map((id) => this.#locks.get(id)).find((lock) => lock !== undefined);
     if (other !== undefined) return other.over.then(() => this.take(ids));
     const [stop, over] = [new AbortController(), new AbortController()];
-    for (const id of ids) this.#turns.set(id, { stop, over: untilAborted(over.signal) });
+    for (const id of ids) this.#locks.set(id, { stop, over: untilAborted(over.signal) });
     if (ids.some((id) => this.#stopping.has(id))) stop.abort();
     const holds = [...this.#holds].filter(({ id }) => ids.includes(id)).map((hold) => hold.over);
     await orTimeout(this.#parts.clock, PAUSE_DELAY_MS_MAX, Promise.all(holds));
     let released: Promise<boolean> | undefined;
     const free = (): void => {
-      for (const id of ids) this.#turns.delete(id);
+      for (const id of ids) this.#locks.delete(id);
       over.abort();
     };
     return { signal: stop.signal, release: () => (released ??= this.#finish(ids).finally(free)) };
@@ -79,9 +84,9 @@ export class Pauses {
 
   /** Waits for the current pause, and delays the next until the returned function is called. @throws the reason of `signal` */
   async holdOff(id: string, signal: AbortSignal): Promise<() => void> {
-    const turn = this.#turns.get(id);
-    if (turn !== undefined)
-      return orAborted(turn.over, signal).then(() => this.holdOff(id, signal));
+    const lock = this.#locks.get(id);
+    if (lock !== undefined)
+      return orAborted(lock.over, signal).then(() => this.holdOff(id, signal));
     const over = new AbortController();
     const hold = { id, over: untilAborted(over.signal) };
     this.#holds.add(hold);
@@ -104,7 +109,7 @@ export class Pauses {
   /** Ends a pause of the container, and allows none during `stop`. A frozen process would lose its grace period. */
   async whileStopping(id: string, stop: () => Promise<void>): Promise<void> {
     this.#stopping.add(id);
-    this.#turns.get(id)?.stop.abort();
+    this.#locks.get(id)?.stop.abort();
     await stop().finally(() => this.#stopping.delete(id));
   }
 
@@ -125,14 +130,14 @@ export class Pauses {
 
   async #thaw({ id, file }: Freezer): Promise<boolean> {
     const { engine, clock } = this.#parts;
-    const { freezerState, wordsOf } = await import("./freezer.ts");
+    const { freezerState, freezerValuesOf } = await import("./freezer.ts");
     if ((await freezerState(file)) === "thawed") return false;
     // The user may have paused it since.
-    const container = await withDeadline(clock, LOOK_AGAIN_MS, (signal) =>
+    const container = await withDeadline(clock, INSPECT_RETRY_MS, (signal) =>
       inspectContainer(engine, id, { signal }),
     ).catch(() => undefined);
     if (container?.status === "paused") return false;
-    await writeFile(file, wordsOf(file).THAWED);
+    await writeFile(file, freezerValuesOf(file).THAWED);
     return true;
   }
 

@@ -8,9 +8,9 @@ import type { AgentClock } from "../../clock.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
 import type { Container } from "../engine/container.ts";
 import type { TaskFiles } from "../files/task-files.ts";
-import { STEADY_SOCKET_CHECK_MS } from "../limits.ts";
+import { SOCKET_PROXY_CHECK_MS } from "../limits.ts";
 import { replaceSocket, wantsBareEngine } from "./socket-mounts.ts";
-import { isDead, provideSteadySocket } from "./steady-socket.ts";
+import { isDead, provideSteadySocket } from "./socket-proxy.ts";
 
 const NAME = /\/api-\w+\.sock$/;
 
@@ -70,7 +70,7 @@ export class TaskSockets {
     if (task.spec.container.mounts === undefined) return wait(signal);
     const { clock } = this.#options;
     return withScope(signal, async (over) => {
-      void repeat({ clock, intervalMs: STEADY_SOCKET_CHECK_MS, signal: over.signal }, async () => {
+      void repeat({ clock, intervalMs: SOCKET_PROXY_CHECK_MS, signal: over.signal }, async () => {
         const path = container()?.mountSources.find(
           (source) => NAME.test(source) && basename(dirname(source)) === task.id,
         );

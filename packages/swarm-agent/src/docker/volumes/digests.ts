@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { lstat, opendir, readlink } from "node:fs/promises";
 import type { TarEntry, TarVisitor } from "@waggle/swarm-state";
-import { TAR_BLOCK_BYTES, wholeArchive } from "@waggle/swarm-state/internal";
+import { TAR_BLOCK_BYTES, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { VOLUME_CHECKSUM_STEP_BYTES } from "../limits.ts";
 import { packFolder } from "./tar.ts";
 
@@ -14,7 +14,7 @@ const BATCH = 64;
  * Yields empty strings as keepalives, and then a digest of the files. Names and metadata are read without tar, so a file
  * that tar leaves out is noticed. Contents and extended attributes are read through tar: Node cannot find holes or read attributes.
  */
-export async function* digestsOf(folder: string, signal: AbortSignal): AsyncGenerator<string> {
+export async function* computeDigests(folder: string, signal: AbortSignal): AsyncGenerator<string> {
   let bytes = 0;
   function* progress(more: number): Generator<string> {
     bytes += more;
@@ -24,19 +24,19 @@ export async function* digestsOf(folder: string, signal: AbortSignal): AsyncGene
   }
   // A sum does not depend on the order, so large folders need no sorting.
   let sum = 0n;
-  for await (const line of metadataOf(Buffer.from(folder).toString("latin1"))) {
+  for await (const line of readMetadata(Buffer.from(folder).toString("latin1"))) {
     signal.throwIfAborted();
     sum += BigInt(`0x${createHash("sha256").update(line).digest("hex")}`);
     yield* progress(TAR_BLOCK_BYTES);
   }
   const contents = new Contents();
-  for await (const data of wholeArchive(packFolder(folder, signal), contents))
+  for await (const data of validateArchiveStream(packFolder(folder, signal), contents))
     yield* progress(data.length);
   yield `${sum.toString(16)} ${contents.digest()}`;
 }
 
 /** Yields a line for each file below `root`, and for `root` itself. Paths have one character per byte. */
-async function* metadataOf(root: string): AsyncGenerator<string> {
+async function* readMetadata(root: string): AsyncGenerator<string> {
   const pathOf = (name: string) => Buffer.from(`${root}/${name}`, "latin1");
   const unreadFolders: string[] = [];
   const batch = ["."];

@@ -2,17 +2,20 @@ import { type Labels, TaskAccessError, type MoveAttempt } from "@waggle/swarm-st
 import { lacksSpace, textOf } from "../../errors.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { inspectContainer, listContainers, removeContainer } from "../engine/containers.ts";
-import { isEngineAway } from "../engine/errors.ts";
+import { isEngineUnreachable } from "../engine/errors.ts";
 import { deleteVolume, type EngineVolume } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { HOLDER_LABEL } from "./holders.ts";
-import { COPY_LABEL } from "./required.ts";
+import { HOLDER_LABEL } from "./helper-containers.ts";
+import { COPY_LABEL } from "./required-volumes.ts";
 
 /** The states of a container that has a process. */
 export const RUNNING: readonly string[] = ["running", "paused", "restarting"];
 
 /** Retains the logs of the containers that mount the volume, and returns their ids. @throws TaskAccessError if one runs, or is not the swarm's. */
-export async function removableUsers(engine: EngineClient, name: string): Promise<string[]> {
+export async function listRemovableContainers(
+  engine: EngineClient,
+  name: string,
+): Promise<string[]> {
   const containers = await listContainers(engine, { volume: [name] });
   for (const { id, status, labels } of containers) {
     const isOurs = labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL);
@@ -39,7 +42,7 @@ export async function keepLogs(
 
 /** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
 export async function removeVolume(engine: EngineClient, name: string): Promise<void> {
-  for (const id of await removableUsers(engine, name)) await removeContainer(engine, id);
+  for (const id of await listRemovableContainers(engine, name)) await removeContainer(engine, id);
   await deleteVolume(engine, name);
 }
 
@@ -59,7 +62,7 @@ export function isLater(copy: MoveAttempt, other: MoveAttempt): boolean {
 
 export function rethrow(cause: unknown): never {
   if (cause instanceof TaskAccessError) throw cause;
-  throw new TaskAccessError(isEngineAway(cause) ? "unavailable" : "failed", textOf(cause), {
+  throw new TaskAccessError(isEngineUnreachable(cause) ? "unavailable" : "failed", textOf(cause), {
     cause,
     reason: lacksSpace(cause) ? "disk-full" : undefined,
   });

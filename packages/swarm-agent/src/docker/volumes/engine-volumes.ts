@@ -1,6 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeAccess, VolumeFacts, VolumeWriteOptions } from "@waggle/swarm-state";
-import { orAborted, stageName, wholeArchive } from "@waggle/swarm-state/internal";
+import { orAborted, stagingVolumeName, validateArchiveStream } from "@waggle/swarm-state/internal";
 import { listAt, textAt } from "../../base/json.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -10,11 +10,11 @@ import { createVolume, deleteVolume, inspectVolume, requireVolume } from "../eng
 import { checksumsOf, folderLike, peek, type PeekedArchive } from "./archives.ts";
 import { copyOf, isLater, removeVolume, rethrow, RUNNING, withCopyLabel } from "./engine-calls.ts";
 import type { FolderVolumes } from "./folder-volumes.ts";
-import { HOLDER_FOLDER, HOLDER_LABEL, Holders } from "./holders.ts";
+import { HOLDER_FOLDER, HOLDER_LABEL, HelperContainers } from "./helper-containers.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
 import { logFailure } from "./log-failure.ts";
-import { unusedMarkOf } from "./required.ts";
-import { contentPathOf, readStage, STAGE_LABEL } from "./stage.ts";
+import { unusedMarkOf } from "./required-volumes.ts";
+import { contentPathOf, readStage, STAGE_LABEL } from "./staging-volume.ts";
 import { syncFolder } from "./sync-folder.ts";
 
 /** The calls that need only the Engine's API. */
@@ -24,7 +24,7 @@ type EngineCalls = Pick<VolumeAccess, "inspect" | "read" | "checksums" | "write"
 export class EngineVolumes {
   readonly #engine: EngineClient;
   readonly #logger: AgentLogger;
-  readonly #holders: Holders;
+  readonly #holders: HelperContainers;
   readonly #locks: VolumeLocks;
   readonly #folders: FolderVolumes;
 
@@ -36,7 +36,7 @@ export class EngineVolumes {
   ) {
     this.#engine = engine;
     this.#logger = logger;
-    this.#holders = new Holders({ engine, logger }, nodeId);
+    this.#holders = new HelperContainers({ engine, logger }, nodeId);
     this.#locks = locks;
     this.#folders = folders;
   }
@@ -94,10 +94,10 @@ export class EngineVolumes {
     options: VolumeWriteOptions,
     signal: AbortSignal,
   ): Promise<void> {
-    const peeked = await orAborted(peek(wholeArchive(archive)), signal);
+    const peeked = await orAborted(peek(validateArchiveStream(archive)), signal);
     await this.#removeReplacedVolume(name, options, signal);
     // No task mounts a staging volume, so a staging volume needs no mark.
-    const isStage = name === stageName(options.moveId);
+    const isStage = name === stagingVolumeName(options.moveId);
     if (!isStage) await createVolume(this.#engine, unusedMarkOf(options.moveId), {});
     const created = await createVolume(this.#engine, name, withCopyLabel(options.labels, options));
     try {
@@ -151,12 +151,12 @@ export class EngineVolumes {
     if (stage !== undefined) return this.#folders.remove(stage);
     await this.#requireUnused(name, moveId);
     await removeVolume(this.#engine, name);
-    if (name !== stageName(moveId)) await deleteVolume(this.#engine, unusedMarkOf(moveId));
+    if (name !== stagingVolumeName(moveId)) await deleteVolume(this.#engine, unusedMarkOf(moveId));
   }
 
   /** Checks that no task has used the moved volume. A manager that lost part of its state may repeat a completed move. */
   async #requireUnused(name: string, moveId: string): Promise<void> {
-    if (name === stageName(moveId)) return;
+    if (name === stagingVolumeName(moveId)) return;
     const mark = await inspectVolume(this.#engine, unusedMarkOf(moveId));
     const containers = await listContainers(this.#engine, { volume: [name] });
     const hasOnlyHolders = containers.every(({ labels }) => labels.has(HOLDER_LABEL));

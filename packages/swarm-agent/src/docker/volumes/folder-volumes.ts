@@ -2,7 +2,7 @@ import { chmod, mkdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { VolumeDeparture, VolumeFiles, VolumeStageOptions } from "@waggle/swarm-state";
-import { stageName } from "@waggle/swarm-state/internal";
+import { stagingVolumeName } from "@waggle/swarm-state/internal";
 import type { AgentLogger } from "../../events.ts";
 import { syncFileSystem } from "../../system/sync.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -14,20 +14,20 @@ import {
   requireVolume,
 } from "../engine/volumes.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
-import { noteDeparture } from "./departures.ts";
-import { digestsOf } from "./digests.ts";
+import { recordReleasedPin } from "./released-pins.ts";
+import { computeDigests } from "./digests.ts";
 import { isLater, removeVolume, rethrow, withCopyLabel } from "./engine-calls.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
 import { logFailure } from "./log-failure.ts";
-import { findObstacle } from "./obstacle.ts";
+import { checkDirectAccess } from "./direct-access.ts";
 import {
   contentPathOf,
   isHalfSwapped,
   readStage,
   setState,
-  type Stage,
+  type StagingVolume,
   STAGE_LABEL,
-} from "./stage.ts";
+} from "./staging-volume.ts";
 import { finishSwap, swap } from "./swap.ts";
 import { packFolder, unpackFolder } from "./tar.ts";
 
@@ -58,7 +58,7 @@ export class FolderVolumes {
     return {
       obstacle: () => this.obstacle(),
       pack: (name) => this.#read(name, (folder) => packFolder(folder, signal)),
-      digests: (name) => this.#read(name, (folder) => digestsOf(folder, signal)),
+      digests: (name) => this.#read(name, (folder) => computeDigests(folder, signal)),
       stage: (name, archive, options) =>
         this.stage(name, { ...options, signal }, (folder, lockSignal) =>
           unpackFolder(folder, archive, lockSignal),
@@ -71,7 +71,7 @@ export class FolderVolumes {
 
   /** Implements `VolumeFiles.obstacle`. A failure is not cached, because the user may fix its cause. */
   async obstacle(): Promise<string | undefined> {
-    this.#search ??= findObstacle(this.#engine, this.#nodeId);
+    this.#search ??= checkDirectAccess(this.#engine, this.#nodeId);
     try {
       const obstacle = await this.#search;
       if (obstacle !== undefined) this.#search = undefined;
@@ -94,10 +94,10 @@ export class FolderVolumes {
     options: VolumeStageOptions & { readonly signal: AbortSignal },
     fill: Fill,
   ): Promise<string[]> {
-    return this.#locks.withLock(stageName(options.moveId), options, async (signal) => {
+    return this.#locks.withLock(stagingVolumeName(options.moveId), options, async (signal) => {
       await this.#removeEarlierStage(options);
       const labels = withCopyLabel({ ...options.labels, [STAGE_LABEL]: name }, options);
-      const volume = await createVolume(this.#engine, stageName(options.moveId), labels);
+      const volume = await createVolume(this.#engine, stagingVolumeName(options.moveId), labels);
       try {
         return await fillStage(volume.mountpoint, fill, signal);
       } catch (error) {
@@ -110,7 +110,7 @@ export class FolderVolumes {
   }
 
   /** Deletes a staging volume, but first finishes a swap that has begun. The caller must hold the staging volume's lock. */
-  async remove(stage: Stage): Promise<void> {
+  async remove(stage: StagingVolume): Promise<void> {
     if (isHalfSwapped(stage)) await finishSwap(this.#engine, stage);
     // The Engine needs free disk space to delete a volume.
     await rm(join(stage.mountpoint, stage.state), { recursive: true, force: true });
@@ -155,7 +155,7 @@ export class FolderVolumes {
 
   async #leave(name: string, departure: VolumeDeparture): Promise<void> {
     const volume = await inspectVolume(this.#engine, name);
-    if (volume !== undefined) await noteDeparture(volume, departure);
+    if (volume !== undefined) await recordReleasedPin(volume, departure);
   }
 
   async *#read<T>(name: string, read: (folder: string) => AsyncIterable<T>): AsyncGenerator<T> {
@@ -168,14 +168,17 @@ export class FolderVolumes {
   }
 
   /** Runs `work` under the lock of the move's staging volume. This ends an upload that an attempt of the move still runs. */
-  #withStage<T>(moveId: string, work: (stage: Stage | undefined) => Promise<T>): Promise<T> {
-    return this.#locks.withLock(stageName(moveId), afterAllAttempts(moveId), async () =>
+  #withStage<T>(
+    moveId: string,
+    work: (stage: StagingVolume | undefined) => Promise<T>,
+  ): Promise<T> {
+    return this.#locks.withLock(stagingVolumeName(moveId), afterAllAttempts(moveId), async () =>
       work(await this.#stageOf(moveId)),
     );
   }
 
-  async #stageOf(moveId: string): Promise<Stage | undefined> {
-    const volume = await inspectVolume(this.#engine, stageName(moveId));
+  async #stageOf(moveId: string): Promise<StagingVolume | undefined> {
+    const volume = await inspectVolume(this.#engine, stagingVolumeName(moveId));
     return volume && readStage(volume);
   }
 

@@ -12,13 +12,17 @@ import {
 } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { removeContainer } from "../engine/containers.ts";
-import { isEngineAway } from "../engine/errors.ts";
+import { isEngineUnreachable } from "../engine/errors.ts";
 import { createVolume, type EngineVolume, inspectVolume } from "../engine/volumes.ts";
-import { removableUsers, removeVolume } from "./engine-calls.ts";
-import { ownLabelsOf, setState, type Stage } from "./stage.ts";
+import { listRemovableContainers, removeVolume } from "./engine-calls.ts";
+import { ownLabelsOf, setState, type StagingVolume } from "./staging-volume.ts";
 
 /** Replaces the folder of a volume with that of a complete staging volume. It deletes no file. @throws TaskAccessError, EngineError */
-export async function swap(engine: EngineClient, stage: Stage, replaces: boolean): Promise<void> {
+export async function swap(
+  engine: EngineClient,
+  stage: StagingVolume,
+  replaces: boolean,
+): Promise<void> {
   const { name } = stage.target;
   const existing = await inspectVolume(engine, name);
   if (existing !== undefined) {
@@ -29,7 +33,7 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
         `this move has brought volume ${name} before, and tasks may have written to it since`,
       );
     // These containers have ended or not begun, and belong to the old data.
-    for (const id of await removableUsers(engine, name)) await removeContainer(engine, id);
+    for (const id of await listRemovableContainers(engine, name)) await removeContainer(engine, id);
   }
   await setState(stage, "complete", "swapping");
   if (existing !== undefined) await moveOldDataOut(existing, stage);
@@ -40,7 +44,7 @@ export async function swap(engine: EngineClient, stage: Stage, replaces: boolean
  * Finishes a swap, also after a crash. It fills only a volume that is missing or empty. If the swap had not moved the old
  * data yet, the staging volume is `complete` again, and the error is `unavailable`.
  */
-export async function finishSwap(engine: EngineClient, stage: Stage): Promise<void> {
+export async function finishSwap(engine: EngineClient, stage: StagingVolume): Promise<void> {
   const { swapping, newData, oldData } = foldersOf(stage);
   try {
     await moveNewDataIn(engine, stage);
@@ -50,7 +54,7 @@ export async function finishSwap(engine: EngineClient, stage: Stage): Promise<vo
     const hasMovedNothing = hasNew && !hasOld;
     if (hasMovedNothing) await cancelSwap(stage);
     const isOldDataInPlace = systemCodeOf(cause) === "ENOTEMPTY" && !hasOld;
-    const code = isEngineAway(cause) || isOldDataInPlace ? "unavailable" : "failed";
+    const code = isEngineUnreachable(cause) || isOldDataInPlace ? "unavailable" : "failed";
     const hint = hasOld && hasNew ? `. The old and the new data are in ${swapping}` : "";
     throw new TaskAccessError(code, textOf(cause) + hint, { cause });
   }
@@ -67,7 +71,7 @@ export async function setAside(
   if (!existing.isLocal)
     throw new TaskAccessError("failed", `a driver or a mount has the data of volume ${name}`);
   // This throws if a container still needs the volume.
-  await removableUsers(engine, name);
+  await listRemovableContainers(engine, name);
   // If a crash has interrupted an earlier call, the folder may be missing or empty. It must not replace the saved data then.
   const isGone = await removeIfEmpty(existing.mountpoint);
   if (!isGone) {
@@ -81,13 +85,13 @@ export async function setAside(
 }
 
 /** The folders of a staging volume in the state `swapping`. */
-function foldersOf({ mountpoint }: Stage) {
+function foldersOf({ mountpoint }: StagingVolume) {
   const swapping = join(mountpoint, "swapping");
   return { swapping, newData: join(swapping, "new"), oldData: join(swapping, "old") };
 }
 
 /** Moves the volume's old data into the staging volume. On failure nothing has changed, and the state is `complete` again. */
-async function moveOldDataOut(volume: EngineVolume, stage: Stage): Promise<void> {
+async function moveOldDataOut(volume: EngineVolume, stage: StagingVolume): Promise<void> {
   try {
     await rename(volume.mountpoint, foldersOf(stage).oldData).catch(ignoreMissing);
   } catch (error) {
@@ -97,7 +101,7 @@ async function moveOldDataOut(volume: EngineVolume, stage: Stage): Promise<void>
 }
 
 /** @throws the system's error `ENOTEMPTY` if the volume has files. */
-async function moveNewDataIn(engine: EngineClient, stage: Stage): Promise<void> {
+async function moveNewDataIn(engine: EngineClient, stage: StagingVolume): Promise<void> {
   const { name, labels } = stage.target;
   const { swapping, newData } = foldersOf(stage);
   // An earlier attempt may have changed the state without syncing it.
@@ -117,7 +121,7 @@ async function moveNewDataIn(engine: EngineClient, stage: Stage): Promise<void> 
 }
 
 /** Makes a staging volume `complete` again, after a swap that has moved no data. The Engine may be unreachable. */
-async function cancelSwap(stage: Stage): Promise<void> {
+async function cancelSwap(stage: StagingVolume): Promise<void> {
   const target = { mountpoint: join(stage.mountpoint, "../..", stage.target.name, "_data") };
   if (await wasBroughtBy(stage.copy.moveId, target)) await unlink(arrivalFileOf(target));
   await setState(stage, "swapping", "complete");

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
 import { type TarEntry, TaskAccessError } from "@waggle/swarm-state";
-import { wholeArchive } from "@waggle/swarm-state/internal";
+import { validateArchiveStream } from "@waggle/swarm-state/internal";
 import { VOLUME_TAR_OUTPUT_MAX } from "../limits.ts";
 
 /**
@@ -77,7 +77,7 @@ export async function unpackFolder(
       warnings.add("ACLs are not kept, because the archive was not made with `tar --xattrs`");
   };
   let refusal: Error | undefined;
-  pipeline(wholeArchive(archive, { entry }), child.stdin).catch((error: unknown) => {
+  pipeline(validateArchiveStream(archive, { entry }), child.stdin).catch((error: unknown) => {
     // Other errors come from the pipe, when tar has ended.
     if (error instanceof TaskAccessError) refusal = error;
   });

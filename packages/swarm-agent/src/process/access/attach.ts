@@ -2,7 +2,7 @@ import type { CommandStreams, ExecOutput, Task } from "@waggle/swarm-state";
 import { firstTerminalSize, withResolvers } from "@waggle/swarm-state/internal";
 import type { AgentClock } from "../../clock.ts";
 import type { AttachOptions } from "../../executor.ts";
-import type { Launch } from "../launch.ts";
+import type { LaunchSpec } from "../launch.ts";
 import { connectStreams } from "./exec.ts";
 import { startCommand } from "./start-command.ts";
 import { inTerminal } from "./terminal.ts";
@@ -12,7 +12,7 @@ export function attachProcess(
   task: Task,
   { input, ended, signal }: AttachOptions,
   clock: AgentClock,
-): CommandStreams & Required<Pick<Launch, "startAttached">> {
+): CommandStreams & Required<Pick<LaunchSpec, "startAttached">> {
   const { tty, openStdin: stdin = false } = task.spec.container;
   const wanted = { tty, stdin, stdout: true, stderr: true };
   const streams = withResolvers<CommandStreams | undefined>();

@@ -13,7 +13,7 @@ import type { AgentClock } from "../../clock.ts";
 import { textOf } from "../../errors.ts";
 import { splitForShell } from "../environment.ts";
 import { type Invocation } from "../invocation.ts";
-import type { Launch } from "../launch.ts";
+import type { LaunchSpec } from "../launch.ts";
 import { EXECS_PER_TASK_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 import { readChildOutput } from "./child-output.ts";
@@ -26,7 +26,7 @@ export interface ExecContext {
   readonly files: TaskFiles;
   readonly clock: AgentClock;
   /** Resolves the task's command with changes to its spec. @throws TaskAccessError */
-  readonly plan: (changes: Partial<ContainerSpec>) => Promise<Launch>;
+  readonly plan: (changes: Partial<ContainerSpec>) => Promise<LaunchSpec>;
   readonly assertRunning: () => Promise<void>;
   /** Closes the streams of the command, and hangs up its terminal. Otherwise it continues. */
   readonly signal: AbortSignal;

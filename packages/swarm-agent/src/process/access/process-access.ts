@@ -1,14 +1,14 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
 import { NOT_STARTED, textOf } from "../../errors.ts";
-import type { Launch } from "../launch.ts";
+import type { LaunchSpec } from "../launch.ts";
 import { EXEC_VARIABLE, provideRecords } from "./exec-records.ts";
 import { type ExecContext, execInProcess } from "./exec.ts";
 import type { TaskView } from "./task-view.ts";
 
 export interface ProcessAccessOptions extends Omit<ExecContext, "plan" | "assertRunning"> {
   /** Resolves the command of a spec, with the prefix that enters the running task. */
-  readonly plan: (task: Task) => Promise<Launch>;
+  readonly plan: (task: Task) => Promise<LaunchSpec>;
   readonly isRunning: () => Promise<boolean>;
 }
 
@@ -19,7 +19,7 @@ export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
     if (await options.isRunning()) return;
     throw new TaskAccessError("not-running", `task ${task.id} is not running`);
   };
-  const plan = async (changes: Partial<ContainerSpec>): Promise<Launch> => {
+  const plan = async (changes: Partial<ContainerSpec>): Promise<LaunchSpec> => {
     await assertRunning();
     const container = { ...task.spec.container, args: [], ...changes };
     try {

@@ -10,7 +10,7 @@ import { readKernelFile } from "../../system/files.ts";
 import { kill } from "../../system/processes.ts";
 import { KILLED_POLL_MS } from "../limits.ts";
 import { findHierarchies } from "./hierarchies.ts";
-import type { Hierarchy, HierarchySources, LimitedResource } from "./hierarchies.ts";
+import type { CgroupHierarchy, HierarchySources, LimitedResource } from "./hierarchies.ts";
 import { limitedResources, settingsFor } from "./settings.ts";
 
 /** The group that contains those of all tasks. */
@@ -31,11 +31,12 @@ export interface ControlGroups {
 }
 
 export function createControlGroups(sources?: HierarchySources): ControlGroups {
-  let found: Promise<readonly Hierarchy[]> | undefined;
-  const hierarchies = (): Promise<readonly Hierarchy[]> => (found ??= findHierarchies(sources));
+  let found: Promise<readonly CgroupHierarchy[]> | undefined;
+  const hierarchies = (): Promise<readonly CgroupHierarchy[]> =>
+    (found ??= findHierarchies(sources));
   const resources = async (): Promise<readonly LimitedResource[]> =>
     (await hierarchies()).flatMap((hierarchy) => hierarchy.resources);
-  const needed = async (limits: ResourceAmounts): Promise<readonly Hierarchy[]> =>
+  const needed = async (limits: ResourceAmounts): Promise<readonly CgroupHierarchy[]> =>
     (await hierarchies()).filter((hierarchy) => settingsFor(hierarchy, limits).length > 0);
   return {
     resources,
@@ -61,7 +62,7 @@ export function createControlGroups(sources?: HierarchySources): ControlGroups {
 }
 
 async function createGroup(
-  hierarchy: Hierarchy,
+  hierarchy: CgroupHierarchy,
   taskId: string,
   limits: ResourceAmounts,
 ): Promise<void> {

@@ -12,7 +12,7 @@ const RESOURCES: readonly LimitedResource[] = ["memory", "cpu", "pids"];
 const DELEGATED_UNIT = "waggle-tasks.service";
 
 /** A tree of control groups. Version 1 has a tree for each resource, version 2 has one for all. */
-export interface Hierarchy {
+export interface CgroupHierarchy {
   readonly version: 1 | 2;
   readonly resources: readonly LimitedResource[];
   /** The group in which this node can create others. */
@@ -35,10 +35,10 @@ export interface HierarchySources {
  */
 export async function findHierarchies(
   sources: HierarchySources = {},
-): Promise<readonly Hierarchy[]> {
+): Promise<readonly CgroupHierarchy[]> {
   const mounts = parseMounts(await readKernelFile(sources.mounts ?? "/proc/self/mountinfo"));
   const own = await readKernelFile(sources.ownGroups ?? "/proc/self/cgroup");
-  const found: Hierarchy[] = [];
+  const found: CgroupHierarchy[] = [];
   for (const line of own.split("\n")) {
     const [, id = "", controllers = "", path = ""] = /^(\d+):([^:]*):(.+)$/.exec(line) ?? [];
     const names = controllers.split(",");
@@ -61,13 +61,13 @@ export async function findHierarchies(
 async function findSeparate(
   controllers: readonly string[],
   parent: string,
-): Promise<Hierarchy | undefined> {
+): Promise<CgroupHierarchy | undefined> {
   const resources = RESOURCES.filter((name) => controllers.includes(name));
   return (await isWritable(parent)) ? { version: 1, resources, parent } : undefined;
 }
 
 /** Looks for the next group above the node's own that has no processes. The root of the machine may have some. */
-async function findUnified(root: string, own: string): Promise<Hierarchy | undefined> {
+async function findUnified(root: string, own: string): Promise<CgroupHierarchy | undefined> {
   for (let parent = own; ; parent = dirname(parent)) {
     const delegated = await asUnified(join(parent, DELEGATED_UNIT));
     if (delegated !== undefined) return { ...delegated, isDelegated: true };
@@ -80,7 +80,7 @@ async function findUnified(root: string, own: string): Promise<Hierarchy | undef
   }
 }
 
-async function asUnified(parent: string): Promise<Hierarchy | undefined> {
+async function asUnified(parent: string): Promise<CgroupHierarchy | undefined> {
   const files = ["cgroup.procs", "cgroup.subtree_control"].map((name) => join(parent, name));
   if (!(await Promise.all([parent, ...files].map(isWritable))).every(Boolean)) return undefined;
   const controllers = (await readKernelFile(join(parent, "cgroup.controllers"))).split(/\s+/);

@@ -1,8 +1,8 @@
 import type { ResourceAmounts } from "@waggle/swarm-state";
-import type { Hierarchy, LimitedResource } from "./hierarchies.ts";
+import type { CgroupHierarchy, LimitedResource } from "./hierarchies.ts";
 
 /** A file of a control group, and the value to write into it. */
-export interface Setting {
+export interface CgroupSetting {
   readonly file: string;
   readonly value: string;
   /** Whether the file may be missing, e.g. because the kernel does not count swap space. */
@@ -28,12 +28,12 @@ export function limitedResources({
 
 /** The settings for the limits that this hierarchy enforces. As in Docker, a task can use as much swap space as memory. */
 export function settingsFor(
-  { version, resources }: Hierarchy,
+  { version, resources }: CgroupHierarchy,
   limits: ResourceAmounts,
-): readonly Setting[] {
+): readonly CgroupSetting[] {
   const { memoryBytes, nanoCpus, pids = 0 } = limits;
   const quotaUs = Math.max(CPU_QUOTA_US_MIN, Math.round((nanoCpus * CPU_PERIOD_US) / 1e9));
-  const ofResource: Readonly<Record<LimitedResource, readonly Setting[]>> = {
+  const ofResource: Readonly<Record<LimitedResource, readonly CgroupSetting[]>> = {
     memory:
       version === 2
         ? [

@@ -5,11 +5,11 @@ import { textOf } from "../../errors.ts";
 import { HEALTH_OUTPUT_CHARS_MAX } from "../../limits.ts";
 import { tryKill } from "../../system/processes.ts";
 import { splitForShell } from "../environment.ts";
-import type { Launch } from "../launch.ts";
+import type { LaunchSpec } from "../launch.ts";
 import type { Probe, ProbeResult } from "./health-monitor.ts";
 
 /** Returns a probe that runs the check's command in a task. `plan` resolves the task's environment and command prefix. */
-export function probeOf(check: HealthCheck, plan: () => Promise<Launch>): Probe {
+export function probeOf(check: HealthCheck, plan: () => Promise<LaunchSpec>): Probe {
   return async (signal) => {
     try {
       const planned = await plan();
@@ -26,7 +26,7 @@ function probeArguments([kind, ...rest]: readonly string[]): readonly string[] {
 }
 
 /** Runs the command. Kills it, with all that it started, when `signal` is aborted. Exit code 0 means healthy. */
-function runProbe(command: Launch, signal: AbortSignal): Promise<ProbeResult> {
+function runProbe(command: LaunchSpec, signal: AbortSignal): Promise<ProbeResult> {
   // The prefix has shells, which drop variables with unusual names.
   const { shell, prefix } = splitForShell(command.environment);
   const [program = "", ...args] = [...command.enter, ...prefix, ...command.argv];

@@ -5,14 +5,14 @@ import { join } from "node:path";
 import { oneAtATime } from "@waggle/swarm-state/internal";
 import { integer, record } from "@waggle/swarm-state/schema";
 import type { AgentClock } from "../../clock.ts";
-import { logTurns } from "../../execution/turns.ts";
+import { logSlicer } from "../../execution/time-slicers.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_LINE_BYTES_MAX } from "../../limits.ts";
 import { ignoreMissing, readText } from "../../system/files.ts";
 import {
   LOG_CHUNK_BYTES,
   LOG_FILE_BYTES_MAX,
-  LOG_LINES_PER_LOOK_MAX,
+  LOG_LINES_PER_POLL_MAX,
   LOG_LINES_PER_READ_MAX,
   RAW_BYTES_MAX,
   RAW_TRUNCATE_BYTES,
@@ -102,7 +102,7 @@ export class LogCollector {
       fileBytesMax: LOG_FILE_BYTES_MAX,
       rawTruncateBytes: RAW_TRUNCATE_BYTES,
       rawBytesMax: RAW_BYTES_MAX,
-      linesPerLookMax: LOG_LINES_PER_LOOK_MAX,
+      linesPerLookMax: LOG_LINES_PER_POLL_MAX,
       ...options.limits,
     };
   }
@@ -175,7 +175,7 @@ export class LogCollector {
 
   /** Copies one part of each stream. Returns the number of lines. */
   async #collectOnce(final: boolean): Promise<number> {
-    await logTurns.pause();
+    await logSlicer.pause();
     const state = (this.#state ??= await this.#recover());
     const lines: LogLine[] = [];
     let offsets = state.offsets;

@@ -1,5 +1,5 @@
 import type { FileHandle } from "node:fs/promises";
-import { logTurns } from "../../execution/turns.ts";
+import { logSlicer } from "../../execution/time-slicers.ts";
 import type { LogLine } from "../../executor.ts";
 import { LOG_CHUNK_BYTES, LOG_RECORD_BYTES_MAX } from "../limits.ts";
 import { RECORD_HEADER_BYTES, decodeLogRecord, recordHeaderAt } from "./record.ts";
@@ -96,7 +96,7 @@ export class RecordReader {
   }
 
   async #read(position: number, length: number): Promise<Buffer> {
-    await logTurns.pause();
+    await logSlicer.pause();
     if (this.#file === undefined || length <= 0) return Buffer.alloc(0);
     const buffer = Buffer.allocUnsafe(length);
     const { bytesRead } = await this.#file.read(buffer, 0, length, position);

@@ -9,7 +9,7 @@ export const DEVICE_GROUP = "1";
 /**
  * Input for `ip -batch` on the host: for each network a veth pair, from the network's bridge to the task's namespace.
  */
-export function cableCommands(
+export function vethCommands(
   taskId: string,
   namespace: string,
   networks: readonly TaskNetwork[],

@@ -3,7 +3,7 @@ import { PROGRAM_TIMEOUT_MS } from "../../limits.ts";
 import { isAccessible } from "../../system/files.ts";
 import { runProgram } from "../../system/run-program.ts";
 import type { TaskNetwork } from "../../task-networks.ts";
-import { DEVICE_GROUP, addressCommands, cableCommands } from "./commands.ts";
+import { DEVICE_GROUP, addressCommands, vethCommands } from "./commands.ts";
 
 /** Where `ip netns` stores namespaces. */
 const NAMESPACES = "/var/run/netns";
@@ -22,7 +22,7 @@ export async function createNamespace(
   const name = nameOf(taskId);
   try {
     await ip(["netns", "add", name]);
-    await ip(["-batch", "-"], cableCommands(taskId, name, networks));
+    await ip(["-batch", "-"], vethCommands(taskId, name, networks));
     await ip(["-n", name, "-batch", "-"], addressCommands(networks));
   } catch (error) {
     await removeNamespace(taskId);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { type ContainerSpec, defaultTaskSpec, type Task } from "@waggle/swarm-state";
-import { CHOSEN_SIGTERM } from "@waggle/swarm-state/internal";
+import { EXPLICIT_SIGTERM } from "@waggle/swarm-state/internal";
 import { createBodyOf } from "../../../src/docker/container/create-body.ts";
 import type { ContainerPlan } from "../../../src/docker/container/host-config.ts";
 import { checkEngineVersion } from "../../../src/docker/container/prepare.ts";
@@ -32,7 +32,7 @@ test("fields that a spec omits are left to the image and the Engine", () => {
 });
 
 test("a chosen SIGTERM replaces the signal of the image", () => {
-  expect(createBodyOf(planOf({ stopSignal: CHOSEN_SIGTERM }))).toMatchObject({
+  expect(createBodyOf(planOf({ stopSignal: EXPLICIT_SIGTERM }))).toMatchObject({
     StopSignal: "SIGTERM",
   });
 });

@@ -1,7 +1,7 @@
 import type { ContainerSpec, Mount, Task } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
 import { hostConfigOf } from "../../../src/docker/container/host-config.ts";
-import { relabelsOf } from "../../../src/docker/container/selinux.ts";
+import { findRelabels } from "../../../src/docker/container/selinux.ts";
 import { testTask } from "../../support/tasks.ts";
 
 const HERE = import.meta.dirname;
@@ -18,14 +18,14 @@ async function configOf(
   const task = testTask(changes, { image: "web", mounts, labels, ...more });
   const node = { hostname: "host1", os: "linux", architecture: "x64" };
   const plan = { task, node, networks: [], files: [], apiMinor: 41 };
-  return hostConfigOf({ ...plan, relabels: await relabelsOf(task) }, (text) => text) as {
+  return hostConfigOf({ ...plan, relabels: await findRelabels(task) }, (text) => text) as {
     SecurityOpt: string[];
   };
 }
 
 test("a bundle is labelled for all containers", async () => {
   const mounts: Mount[] = [{ type: "bundle", source: "sha256:1", target: "/a", readOnly: true }];
-  expect([...(await relabelsOf(testTask({}, { image: "web", mounts })))]).toEqual([["/a", "z"]]);
+  expect([...(await findRelabels(testTask({}, { image: "web", mounts })))]).toEqual([["/a", "z"]]);
 });
 
 test("a path of the node is labelled only on request", async () => {

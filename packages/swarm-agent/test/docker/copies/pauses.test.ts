@@ -1,9 +1,9 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Pauses } from "../../../src/docker/pauses/pauses.ts";
+import { PauseRegistry } from "../../../src/docker/pauses/pauses.ts";
 import { EngineClient } from "../../../src/docker/engine/client.ts";
-import { LOOK_AGAIN_MS, PAUSE_DELAY_MS_MAX } from "../../../src/docker/limits.ts";
+import { INSPECT_RETRY_MS, PAUSE_DELAY_MS_MAX } from "../../../src/docker/limits.ts";
 import { settle } from "../../support/clock.ts";
 import { setupDocker } from "../../support/docker.ts";
 import { testFolder } from "../../support/folder.ts";
@@ -19,7 +19,7 @@ async function running() {
   const task = await setup.controller();
   await task.prepare(step);
   await task.start(step);
-  const earlier = new Pauses(new EngineClient(engine.socketPath, clock), clock, directory);
+  const earlier = new PauseRegistry(new EngineClient(engine.socketPath, clock), clock, directory);
   const freezer = { id: setup.container().id, file: join(directory, "cgroup.freeze") };
   const open = () => executor.open!({ onChange: () => undefined });
   return { ...setup, task, earlier, freezer, open };
@@ -60,12 +60,12 @@ test("only the checks outside of pauses stop a task, also if the Engine's log ha
   for (const second of [6, 7, 8]) {
     const seen = looks() + 3;
     await expect
-      .poll(() => clock.advance(LOOK_AGAIN_MS).then(looks), { interval: 1 })
+      .poll(() => clock.advance(INSPECT_RETRY_MS).then(looks), { interval: 1 })
       .toBeGreaterThan(seen);
     expect(container().status).toBe("running");
     fail(pausedMs + second * 1_000, ...inPause);
   }
-  const status = () => clock.advance(LOOK_AGAIN_MS).then(() => container().status);
+  const status = () => clock.advance(INSPECT_RETRY_MS).then(() => container().status);
   await expect.poll(status, { interval: 1 }).toBe("exited");
   expect(await waiting).toMatchObject({ code: "unhealthy" });
 });

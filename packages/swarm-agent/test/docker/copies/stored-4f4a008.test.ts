@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Chain } from "../../../src/docker/copies/points/chain.ts";
+import { DeltaChain } from "../../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../../src/docker/copies/points/rewind.ts";
 import { packed, unpacked } from "../../../src/docker/copies/records.ts";
-import { Store } from "../../../src/docker/copies/store.ts";
+import { CopyStore } from "../../../src/docker/copies/copy-store.ts";
 import { unpackStore } from "../../../src/docker/copies/unpack.ts";
 import { run } from "../../support/file-kinds.ts";
 import { testFolder } from "../../support/folder.ts";
@@ -33,14 +33,14 @@ test.each(["before-revision-2", "before-revision-3"])(
     const root = await testFolder();
     run(root, "tar", "-xzf", ARCHIVE, "--xattrs", "--xattrs-include=*", "--numeric-owner");
     const [source, name] = [join(root, STORE), "shop_data"];
-    const store = await Store.open(source, ignoreProgress);
+    const store = await CopyStore.open(source, ignoreProgress);
     await store.verify((await store.inspect())!.summary);
-    const { points } = (await new Chain(source).history())!;
+    const { points } = (await new DeltaChain(source).history())!;
     expect(points).toHaveLength(4);
 
     const pointId = points.find((each) => each.name === point)!.id;
     const changes = unpacked(packed(changesOfPoint(source, { pointId, name }, ignoreProgress)));
-    const target = await Store.open(join(root, "target"), ignoreProgress);
+    const target = await CopyStore.open(join(root, "target"), ignoreProgress);
     await target.receive(changes, { isTemporary: true, isThorough: true });
     const [stage] = await unpackStore(
       target,

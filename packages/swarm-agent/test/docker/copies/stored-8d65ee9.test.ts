@@ -1,7 +1,7 @@
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Store } from "../../../src/docker/copies/store.ts";
+import { CopyStore } from "../../../src/docker/copies/copy-store.ts";
 import { unpackStore } from "../../../src/docker/copies/unpack.ts";
 import { run } from "../../support/file-kinds.ts";
 import { testFolder } from "../../support/folder.ts";
@@ -15,7 +15,7 @@ const ignoreProgress = (): void => undefined;
 test("a standby copy of 8d65ee9 is intact, and gives its files", { tags: ["root"] }, async () => {
   const root = await testFolder();
   run(root, "tar", "-xzf", ARCHIVE, "--xattrs", "--xattrs-include=*", "--numeric-owner");
-  const store = await Store.open(join(root, STORE), ignoreProgress);
+  const store = await CopyStore.open(join(root, STORE), ignoreProgress);
   const { names, damage, summary } = (await store.inspect())!;
   expect(names.toSorted()).toEqual(["shop_data", "shop_db.1.cache-4f7cfe"]);
   expect(damage).toBeUndefined();

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { IMAGE_MARKS } from "@waggle/swarm-state/internal";
+import { IMAGE_MARKER_REPOSITORIES } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { setupDocker } from "../../support/docker.ts";
 import { refuse, reply } from "../../support/fake-engine.ts";
@@ -53,7 +53,7 @@ test("a public image is pulled although the login has expired, and is marked as 
   const { controller, container, tags } = await setup(true);
   await (await controller({ image, registryAuth: "old" }, COMPOSE)).prepare(step);
   expect(container().body.Image).toBe(image);
-  expect(tags()).toEqual([`${IMAGE_MARKS.pulled}:${ORIGINAL}`]);
+  expect(tags()).toEqual([`${IMAGE_MARKER_REPOSITORIES.pulled}:${ORIGINAL}`]);
 });
 
 test("an image is not marked for a service of Docker's API, or if the Engine had it", async () => {

@@ -6,8 +6,8 @@ import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
 import { createDockerExecutor } from "../../../src/docker/index.ts";
-import { STEADY_SOCKET_CHECK_MS } from "../../../src/docker/limits.ts";
-import { provideSteadySocket } from "../../../src/docker/socket/steady-socket.ts";
+import { SOCKET_PROXY_CHECK_MS } from "../../../src/docker/limits.ts";
+import { provideSteadySocket } from "../../../src/docker/socket/socket-proxy.ts";
 import type { Controller } from "../../../src/index.ts";
 import { LOCAL_IMAGE, setupDocker } from "../../support/docker.ts";
 import { never } from "../../support/processes.ts";
@@ -58,7 +58,7 @@ async function setup() {
   const endOf = async (task: Controller): Promise<unknown> => {
     let end: unknown;
     task.wait(step).catch((error: unknown) => (end = error));
-    const advance = () => docker.clock.advance(STEADY_SOCKET_CHECK_MS).then(() => end);
+    const advance = () => docker.clock.advance(SOCKET_PROXY_CHECK_MS).then(() => end);
     await expect.poll(advance).toBeDefined();
     return end;
   };

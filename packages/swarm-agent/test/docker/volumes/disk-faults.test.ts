@@ -4,14 +4,14 @@ import { realpath, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import type { Task } from "@waggle/swarm-state";
-import { stageName, storeVolumeName } from "@waggle/swarm-state/internal";
+import { stagingVolumeName, storeVolumeName } from "@waggle/swarm-state/internal";
 import { expect, test, vi } from "vitest";
 import { StoreVolumes } from "../../../src/docker/copies/store-volumes.ts";
 import type { EngineClient } from "../../../src/docker/engine/client.ts";
 import { EngineError } from "../../../src/docker/engine/errors.ts";
 import { createVolume } from "../../../src/docker/engine/volumes.ts";
 import { STORE_LABEL } from "../../../src/docker/labels.ts";
-import { noteDeparture, requireCurrentPin } from "../../../src/docker/volumes/departures.ts";
+import { recordReleasedPin, requireCurrentPin } from "../../../src/docker/volumes/released-pins.ts";
 import { EngineVolumes } from "../../../src/docker/volumes/engine-volumes.ts";
 import { FolderVolumes } from "../../../src/docker/volumes/folder-volumes.ts";
 import { VolumeLocks } from "../../../src/docker/volumes/locks.ts";
@@ -85,7 +85,7 @@ test("a stage is complete only when its data are on the disk", async () => {
       { synced: /^write /, before: complete },
       { synced: complete, before: END },
     ],
-    afterSuccess: () => expect(rowsIn(stageName(moveId), "complete/new")).toBe("new"),
+    afterSuccess: () => expect(rowsIn(stagingVolumeName(moveId), "complete/new")).toBe("new"),
   });
 });
 
@@ -115,7 +115,10 @@ test.for(["the same labels", "other labels", "no volume"])(
       ],
       afterSuccess: async () => {
         await setAside(engine, "db", { moveId, as: "aside" });
-        expect([rowsIn("db"), rowsIn(stageName(moveId), "swapping/old")]).toEqual(["new", old]);
+        expect([rowsIn("db"), rowsIn(stagingVolumeName(moveId), "swapping/old")]).toEqual([
+          "new",
+          old,
+        ]);
       },
     });
   },
@@ -175,7 +178,7 @@ test("the end of a pin is durable, and no task starts while its record is unread
   const { root, createOld } = await setup();
   const volume = await createOld();
   const disk = new FaultyDisk(root);
-  await disk.run(() => noteDeparture(volume, { sinceMs: 1, to: "node2" }));
+  await disk.run(() => recordReleasedPin(volume, { sinceMs: 1, to: "node2" }));
   expect(disk.trace.filter((each) => !each.startsWith("read"))).toEqual([
     "write db/waggle-left",
     "fsync db/waggle-left",

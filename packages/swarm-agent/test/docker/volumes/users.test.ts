@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { EngineClient } from "../../../src/docker/engine/client.ts";
 import { TASK_LABEL } from "../../../src/docker/labels.ts";
-import { removableUsers } from "../../../src/docker/volumes/engine-calls.ts";
+import { listRemovableContainers } from "../../../src/docker/volumes/engine-calls.ts";
 import { createManualClock } from "../../support/clock.ts";
 import { createFakeEngine, reply } from "../../support/fake-engine.ts";
 
@@ -11,7 +11,7 @@ async function usersIf(State: object, Labels: object = { [TASK_LABEL]: "task1" }
   const listed = [{ Id: "abc", State: "running", Labels }];
   routes.set("GET /containers/json", (_call, response) => reply(response, 200, listed));
   routes.set("GET /containers/abc/json", (_call, response) => reply(response, 200, { State }));
-  return removableUsers(new EngineClient(socketPath, createManualClock(0)), "data");
+  return listRemovableContainers(new EngineClient(socketPath, createManualClock(0)), "data");
 }
 
 test("a task that has just ended does not hold its volume, although the Engine's list lags", async () => {

@@ -12,7 +12,7 @@ import {
 import { isAddressTaken, isReserved } from "../../addressing/choose-address.ts";
 import { contains, parseSubnet } from "../../addressing/ipv4.ts";
 import { ControlError, invalid, precondition } from "../../errors.ts";
-import { AddressBook } from "../../planner/address-book.ts";
+import { AddressAllocator } from "../../planner/address-allocator.ts";
 import { isCapable } from "../../planner/capabilities.ts";
 import { networkNeeds } from "../../planner/network-needs.ts";
 import { hasOverlay, isInNetwork } from "../../planner/task-networks.ts";
@@ -114,7 +114,7 @@ function create(tx: Transaction, request: AttachmentRequest, nowMs: number): Att
   if (network === undefined) return null;
   refuseUnable(node, network);
 
-  const book = new AddressBook(tx, nowMs);
+  const book = new AddressAllocator(tx, nowMs);
   const take = (holderId: string): string => {
     const taken = book.takeOne(network.id, holderId);
     if (taken === undefined) throw precondition(book.explain([network.id]));

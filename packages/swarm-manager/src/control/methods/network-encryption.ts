@@ -2,7 +2,7 @@ import { clusterOf } from "@waggle/swarm-state";
 import type { NetworkSpec, Node, Transaction, View } from "@waggle/swarm-state";
 import { precondition } from "../../errors.ts";
 import { hasOverlay } from "../../planner/task-networks.ts";
-import { nodeNames } from "../../rules/words.ts";
+import { nodeNames } from "../../rules/format.ts";
 
 /** The spec that a new network gets. Its options stay as the user gave them. */
 export function withSwarmEncryption(view: View, spec: NetworkSpec): NetworkSpec {

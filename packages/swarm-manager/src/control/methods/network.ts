@@ -3,7 +3,7 @@ import type { Network, NetworkSpec, Task, Transaction, View } from "@waggle/swar
 import { networkSchema, networkSpecSchema, record } from "@waggle/swarm-state/schema";
 import { formatSubnet } from "../../addressing/ipv4.ts";
 import { ControlError, precondition } from "../../errors.ts";
-import { isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-predicates.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";

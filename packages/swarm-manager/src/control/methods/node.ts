@@ -1,7 +1,7 @@
 import type { Node, NodeSpec, Transaction } from "@waggle/swarm-state";
 import { flag, integer, nodeSchema, nodeSpecSchema, record } from "@waggle/swarm-state/schema";
 import { deleteNode, revokeManagerKeys } from "../../authority/node-key.ts";
-import { roleOf } from "../../authority/trust-of.ts";
+import { roleOf } from "../../authority/node-trust.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import { requestId } from "../../requests.ts";

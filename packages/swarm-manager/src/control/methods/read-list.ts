@@ -25,7 +25,7 @@ export function readList<K extends ObjectKind>(
   let found: ObjectOf<K>[] = [];
   /** Greater ids do not fit on the page. */
   let lastId: string | undefined;
-  for (const list of fewestOf(view, kind, candidates).lists(after)) {
+  for (const list of smallestCandidateSet(view, kind, candidates).lists(after)) {
     const end = found.length + limit;
     for (const object of list) {
       if (lastId !== undefined && object.id > lastId) break;
@@ -39,7 +39,7 @@ export function readList<K extends ObjectKind>(
 }
 
 /** The candidates of the most selective filter; without filters, all objects. */
-export function fewestOf<K extends ObjectKind>(
+export function smallestCandidateSet<K extends ObjectKind>(
   view: View,
   kind: K,
   candidates: ListRequest<ObjectOf<K>>["candidates"],

@@ -1,20 +1,24 @@
 import type { Service, SwarmStore, Transaction, View } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { flag, integer, list, record } from "@waggle/swarm-state/schema";
-import { createTurns } from "../../clock.ts";
+import { createTimeSlicer } from "../../clock.ts";
 import { invalid, precondition } from "../../errors.ts";
-import { Ids } from "../../loop/planner-queue.ts";
-import { Survey } from "../../loop/survey.ts";
+import { MutableChangedIds } from "../../loop/planner-queue.ts";
+import { ObjectScan } from "../../loop/object-scan.ts";
 import { planMoves, type TaskMove } from "../../planner/rebalance.ts";
 import { UsageTable } from "../../planner/scheduler/usage-table.ts";
-import { isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-predicates.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { placeText } from "../../planner/volumes/filters.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
 import type { CoreWrites, Rebalance } from "../api.ts";
-import { MOVES_AT_ONCE_MAX, PREVIEWED_MOVES_MAX, REBALANCED_SERVICES_MAX } from "../limits.ts";
+import {
+  MOVES_PER_REBALANCE_MAX,
+  PREVIEWED_MOVES_MAX,
+  REBALANCED_SERVICES_MAX,
+} from "../limits.ts";
 import type { ControlContext, WriteMethods } from "../method.ts";
 
 type Request = Parameters<CoreWrites["rebalanceService"]>[0];
@@ -53,7 +57,7 @@ export const rebalanceWrites: WriteMethods<Pick<CoreWrites, "rebalanceService">>
         );
       }
       requireObject(context.store.view(), "service", id);
-      const found = await plan(context, [id], MOVES_AT_ONCE_MAX);
+      const found = await plan(context, [id], MOVES_PER_REBALANCE_MAX);
       if (found.moves.length > 0)
         await context.store.update((tx) => markTasks(tx, id, found.moves));
       return toRebalance(found);
@@ -71,8 +75,8 @@ async function plan(
   serviceIds: readonly string[],
   movesMax: number,
 ): Promise<PlannedRebalance> {
-  const turns = clock && createTurns(clock);
-  const pause = (): Promise<void> | undefined => turns?.pause();
+  const slicer = clock && createTimeSlicer(clock);
+  const pause = (): Promise<void> | undefined => slicer?.pause();
   const view = store.view();
   const ids = serviceIds.length > 0 ? serviceIds : Array.from(view.list("service"), ({ id }) => id);
   const usage = await readUsage(store, pause);
@@ -82,7 +86,7 @@ async function plan(
   for (const serviceId of ids) {
     const service = view.get("service", serviceId);
     if (service === undefined) continue;
-    const reason = whyNot(view, service);
+    const reason = skipReason(view, service);
     if (reason !== undefined) {
       skipped.push({ serviceId, reason });
       continue;
@@ -98,7 +102,7 @@ async function plan(
 }
 
 /** Why the tasks of the service cannot be moved now. */
-function whyNot(view: View, { id, spec, updateStatus }: Service): string | undefined {
+function skipReason(view: View, { id, spec, updateStatus }: Service): string | undefined {
   if (spec.mode.type === "global") return "it has one task on each node";
   if (spec.mode.type !== "replicated") return "it is a job";
   const phase = phaseOf(updateStatus);
@@ -117,7 +121,7 @@ function whyNot(view: View, { id, spec, updateStatus }: Service): string | undef
 /** Marks the tasks to move. The plan may be some milliseconds old, so tasks that changed since are left out. */
 function markTasks(tx: Transaction, serviceId: string, moves: readonly TaskMove[]): void {
   const service = requireObject(tx, "service", serviceId);
-  const reason = whyNot(tx, service);
+  const reason = skipReason(tx, service);
   if (reason !== undefined) {
     throw precondition(`service ${serviceId} was not changed: ${reason}`);
   }
@@ -158,7 +162,7 @@ export async function readUsage(
 ): Promise<UsageTable> {
   const table = new UsageTable();
   const view = store.view();
-  const since = new Ids();
+  const since = new MutableChangedIds();
   // After a snapshot was restored, the changes are unknown.
   let isRestored = false as boolean;
   const unsubscribe = store.subscribe(({ changes, restored }) => {
@@ -167,9 +171,9 @@ export async function readUsage(
       if (object.kind === "node" || object.kind === "task") since.add(object.kind, object.id);
   });
   try {
-    const survey = new Survey(["node", "task"]);
+    const survey = new ObjectScan(["node", "task"]);
     for (let isFirst = true; !survey.isDone; isFirst = false) {
-      const portion = new Ids();
+      const portion = new MutableChangedIds();
       survey.next(view, (kind, id) => portion.add(kind, id));
       const { nodes, tasks, services } = portion;
       table.update(view, { nodes, tasks, services, portion: { isFirst, isLast: survey.isDone } });

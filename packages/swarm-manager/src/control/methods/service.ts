@@ -18,8 +18,8 @@ import {
 import { ControlError, precondition } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { stateVersionOf } from "../../internal/state-version-of.ts";
-import { hasSameChecks, hasSameSpec } from "../../planner/task-dirt.ts";
-import { hostPortsOf } from "../../planner/task-facts.ts";
+import { hasSameChecks, hasSameSpec } from "../../planner/dirty-tasks.ts";
+import { hostPortsOf } from "../../planner/task-predicates.ts";
 import { readParameters, requestId } from "../../requests.ts";
 import { requireObject, requireSpecSeen } from "../../require.ts";
 import { allocateEndpoint, usesIngress } from "../../rules/endpoints/allocate.ts";
@@ -28,7 +28,7 @@ import { validateReferences } from "../../rules/references.ts";
 import { validateRoutes } from "../../rules/routes/validate.ts";
 import { changedJobFields, newJobFields } from "../../rules/schedules/job-fields.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
-import { validateTimes } from "../../rules/schedules/times.ts";
+import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import type { CoreReads, CoreWrites } from "../api.ts";
 import { requireStandbys } from "../managers-too-old.ts";
 import type { ReadMethods, WriteMethods } from "../method.ts";
@@ -166,7 +166,7 @@ export function isJob({ mode }: ServiceSpec): boolean {
 }
 
 /** Whether writing the spec can start a run. A job with a schedule waits for its time. */
-export function runsAtOnce(spec: ServiceSpec): boolean {
+export function runsImmediately(spec: ServiceSpec): boolean {
   return isJob(spec) && !isScheduled(spec);
 }
 

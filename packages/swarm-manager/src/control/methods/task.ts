@@ -1,15 +1,21 @@
 import { isStoreError, taskName } from "@waggle/swarm-state";
 import type { StateFork, SwarmStore, Task, View } from "@waggle/swarm-state";
 import { oneAtATime, shownDesiredState } from "@waggle/swarm-state/internal";
-import { type Clock, nextTurn } from "../../clock.ts";
+import { type Clock, yieldToEventLoop } from "../../clock.ts";
 import { isInCurrentRun } from "../../planner/replicas.ts";
-import { isTaskDirty } from "../../planner/task-dirt.ts";
+import { isTaskDirty } from "../../planner/dirty-tasks.ts";
 import { isInNetwork } from "../../planner/task-networks.ts";
 import { requireObject } from "../../require.ts";
 import type { CoreReads, TaskSelection } from "../api.ts";
-import { TASKS_PER_LIST_TURN_MAX } from "../limits.ts";
+import { TASKS_PER_LIST_SLICE_MAX } from "../limits.ts";
 import type { ReadMethods } from "../method.ts";
-import { fewestOf, type ListRequest, readList, withAnyKey, withIdPrefix } from "./read-list.ts";
+import {
+  smallestCandidateSet,
+  type ListRequest,
+  readList,
+  withAnyKey,
+  withIdPrefix,
+} from "./read-list.ts";
 import { hasLabels, startsWithAny } from "./select-objects.ts";
 
 export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = {
@@ -19,9 +25,9 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
     const isLong =
       after === "" &&
       limit === undefined &&
-      fewestOf(view, "task", candidates).size > TASKS_PER_LIST_TURN_MAX;
+      smallestCandidateSet(view, "task", candidates).size > TASKS_PER_LIST_SLICE_MAX;
     if (isLong && clock !== undefined)
-      return afterOtherLists(store, () => readInTurns(store, clock, selection));
+      return afterOtherLists(store, () => readInSlices(store, clock, selection));
     const matches = createMatcher(view, selection);
     return readList(view, "task", { candidates, matches, after, limit });
   },
@@ -38,7 +44,7 @@ function afterOtherLists(store: SwarmStore, read: () => Promise<Task[]>): Promis
 }
 
 /** Reads a long list in time slices from a fork, which gives a consistent snapshot. If no fork is free, reads it without yielding. */
-async function readInTurns(
+async function readInSlices(
   store: SwarmStore,
   clock: Clock,
   selection: TaskSelection,
@@ -49,10 +55,11 @@ async function readInTurns(
     const matches = createMatcher(view, selection);
     const found: Task[] = [];
     let count = 0;
-    for (const list of fewestOf(view, "task", candidatesOf(view, selection)).lists(""))
+    for (const list of smallestCandidateSet(view, "task", candidatesOf(view, selection)).lists(""))
       for (const task of list) {
         if (matches(task)) found.push(task);
-        if (fork !== undefined && ++count % TASKS_PER_LIST_TURN_MAX === 0) await nextTurn(clock);
+        if (fork !== undefined && ++count % TASKS_PER_LIST_SLICE_MAX === 0)
+          await yieldToEventLoop(clock);
       }
     return found;
   } finally {

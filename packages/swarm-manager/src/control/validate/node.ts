@@ -5,8 +5,8 @@ import { ControlError, invalid, precondition } from "../../errors.ts";
 import type { MembershipPort } from "../../ports/membership.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
-import { isNodeLost, waysOut } from "../../rules/volume-advice.ts";
-import { firstFew, namedNode } from "../../rules/words.ts";
+import { isNodeLost, recoveryOptions } from "../../rules/volume-advice.ts";
+import { firstFew, namedNode } from "../../rules/format.ts";
 import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 
 /** Checks a node spec on its own. @throws ControlError `invalid-argument` */
@@ -85,6 +85,6 @@ export function requireNoVolumes(view: Transaction, node: Node): void {
   const names = firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
   throw precondition(
     `node ${namedNode(view, node.id).name} has the data of ${names}. Nothing changed. The ways out: ` +
-      `${waysOut(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for this data.`,
+      `${recoveryOptions(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for this data.`,
   );
 }

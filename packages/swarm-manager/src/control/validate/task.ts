@@ -19,7 +19,7 @@ export function validateTask(task: TaskSpec): void {
   validateGeneric(task.reservations.generic);
   validateRestart(task.restart);
   const unparsed = task.placement.constraints.find((text) => parseConstraint(text) === undefined);
-  if (unparsed !== undefined) throw invalid(constraintMistake(unparsed));
+  if (unparsed !== undefined) throw invalid(constraintError(unparsed));
   if (task.placement.maxReplicasPerNode < 0) {
     throw invalid("TaskSpec: max-replicas-per-node cannot be negative");
   }
@@ -34,7 +34,7 @@ export function validateTask(task: TaskSpec): void {
 function validateResources(amounts: ResourceAmounts): void {
   const { nanoCpus, memoryBytes } = amounts;
   if (nanoCpus !== 0 && nanoCpus < NANO_CPUS_MIN) {
-    throw invalid(`invalid cpu value ${shortest(nanoCpus / 1e9)}: Must be at least 0.001`);
+    throw invalid(`invalid cpu value ${formatLikeGo(nanoCpus / 1e9)}: Must be at least 0.001`);
   }
   if (memoryBytes !== 0 && memoryBytes < MEMORY_BYTES_MIN) {
     throw invalid(`invalid memory value ${memoryBytes}: Must be at least 4MiB`);
@@ -51,7 +51,7 @@ function validateGeneric(resources: readonly GenericResource[] = []): void {
 }
 
 /** Formats a number like Go's %g, for Docker's error text: exponents below 0.0001, with two digits. */
-function shortest(value: number): string {
+function formatLikeGo(value: number): string {
   if (value === 0 || Math.abs(value) >= 1e-4) return String(value);
   return value.toExponential().replace(/e-(\d)$/, "e-0$1");
 }
@@ -63,7 +63,7 @@ function validateRestart(restart: RestartPolicy): void {
 }
 
 /** Why the scheduler cannot parse a constraint, in Docker's words. */
-function constraintMistake(text: string): string {
+function constraintError(text: string): string {
   const at = text.search(/[=!]=/);
   if (at < 0) return "constraint expected one operator from ==, !=";
   const name = text.slice(0, at).trim();

@@ -24,7 +24,7 @@ import {
   targetPortsOf,
 } from "@waggle/swarm-state/internal";
 import { isDnsName } from "../../addressing/dns-name.ts";
-import { hostOf } from "../../addressing/host-of.ts";
+import { hostOf } from "../../addressing/host-port.ts";
 import { getOrInsert } from "../../internal/maps.ts";
 import { composeNameOf, namesOfOnlyReplica } from "./compose-names.ts";
 import { relayNetworksOfNode } from "./relay-networks.ts";

@@ -1,5 +1,5 @@
 import type { NetworkMember, Task, View } from "@waggle/swarm-state";
-import { impairmentOf } from "../../planner/hindrance.ts";
+import { impairmentOf } from "../../planner/node-conditions.ts";
 import { describeTask } from "./describe.ts";
 
 interface Impaired {

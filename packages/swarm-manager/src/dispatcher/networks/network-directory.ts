@@ -16,7 +16,7 @@ import { DEPENDENCIES_PER_MESSAGE_MAX, NETWORK_CONTENTS_KEPT_MAX } from "../limi
 import { describeAttachments, describeObject, type NetworkItem, SITES } from "./describe.ts";
 import { ImpairedTasks } from "./impaired-tasks.ts";
 import { NetworkFeed, type NetworkFollower } from "./network-feed.ts";
-import { Participant } from "./participant.ts";
+import { FeedItem } from "./feed-item.ts";
 import { servicesOfNewRevision } from "./siblings.ts";
 
 const ITEM_KINDS: Readonly<Partial<Record<ObjectKind, Dependency["kind"]>>> = {
@@ -34,7 +34,7 @@ export class NetworkDirectory {
   readonly #view: () => View;
   readonly #feeds = new Map<string, NetworkFeed>();
   /** Everything in any of the feeds, by `dependencyKey`. */
-  readonly #participants = new Map<string, Participant>();
+  readonly #participants = new Map<string, FeedItem>();
   /** Keys of the attachments of each node that has some, by node id. */
   readonly #attachments = new Map<string, readonly string[]>();
   /** Feeds with changes for their followers, and whether these are urgent. */
@@ -63,7 +63,7 @@ export class NetworkDirectory {
       if (!this.#isFollowed(participant)) this.#participants.delete(key);
   }
 
-  find(key: string): Participant | undefined {
+  find(key: string): FeedItem | undefined {
     return this.#participants.get(key);
   }
 
@@ -140,7 +140,7 @@ export class NetworkDirectory {
       if (participant === undefined) {
         const item = this.#describe(object);
         if (item === undefined) return;
-        participant = new Participant(item);
+        participant = new FeedItem(item);
         if (this.#isFollowed(participant)) this.#participants.set(key, participant);
       }
       if (participant.networkIds.includes(networkId)) feed.participants.set(key, participant);
@@ -167,7 +167,7 @@ export class NetworkDirectory {
 
   /** Loads an item that is in only one network. */
   #addTo(feed: NetworkFeed, item: NetworkItem): void {
-    const participant = new Participant(item);
+    const participant = new FeedItem(item);
     this.#participants.set(dependencyKey(item), participant);
     feed.participants.set(dependencyKey(item), participant);
   }
@@ -218,7 +218,7 @@ export class NetworkDirectory {
   #replace(key: string, item: NetworkItem | undefined): void {
     const before = this.#participants.get(key);
     if (deepEqual(before?.item, item)) return;
-    const described = item && new Participant(item);
+    const described = item && new FeedItem(item);
     const after = described && this.#isFollowed(described) ? described : undefined;
     if (after !== undefined) this.#participants.set(key, after);
     else this.#participants.delete(key);
@@ -236,7 +236,7 @@ export class NetworkDirectory {
     }
   }
 
-  #isFollowed({ networkIds }: Participant): boolean {
+  #isFollowed({ networkIds }: FeedItem): boolean {
     return networkIds.some((networkId) => this.#feeds.has(networkId));
   }
 }
@@ -248,6 +248,6 @@ function keyOf({ kind, id }: SwarmObject): string | undefined {
 }
 
 /** Whether it accepts connections. */
-function isReady(participant: Participant | undefined): boolean {
+function isReady(participant: FeedItem | undefined): boolean {
   return participant?.item.kind === "member" && participant.item.ready;
 }

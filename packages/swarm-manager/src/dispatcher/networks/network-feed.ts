@@ -3,7 +3,7 @@ import {
   NETWORK_CHANGES_KEPT_MIN,
   NETWORK_CHANGES_PER_ITEM,
 } from "../limits.ts";
-import type { Participant } from "./participant.ts";
+import type { FeedItem } from "./feed-item.ts";
 
 /** A session that follows a network. */
 export interface NetworkFollower {
@@ -19,7 +19,7 @@ export class NetworkFeed {
   readonly networkId: string;
   readonly followers: Set<NetworkFollower> = new Set<NetworkFollower>();
   /** The current contents, by `dependencyKey`. */
-  readonly participants: Map<string, Participant> = new Map<string, Participant>();
+  readonly participants: Map<string, FeedItem> = new Map<string, FeedItem>();
   /** Keys of changed items, oldest first. Old ones are dropped. */
   #changes: string[] = [];
   #forgotten = 0;
@@ -35,7 +35,7 @@ export class NetworkFeed {
   }
 
   /** Records a change; `participant` is undefined if it left the network. */
-  change(key: string, participant: Participant | undefined): void {
+  change(key: string, participant: FeedItem | undefined): void {
     if (participant === undefined) this.participants.delete(key);
     else this.participants.set(key, participant);
     const wanted = NETWORK_CHANGES_KEPT_MIN + NETWORK_CHANGES_PER_ITEM * this.participants.size;

@@ -3,7 +3,7 @@ import { type Node, type Service, type View, type Volume, volumeNamed } from "@w
 import { conditionsOf, startsUnhealthy, taskReasonOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../explain/explanation.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
-import { volumesOf } from "../../planner/volumes/users.ts";
+import { volumesOf } from "../../planner/volumes/consumers.ts";
 
 /** The cause code of a program that failed without an exit code of its own, such as through its health check. */
 const UNHEALTHY = "unhealthy";

@@ -4,7 +4,7 @@ import { ALERT_LINE_MAX } from "./limits.ts";
 import type { Problem } from "./problems.ts";
 
 /** The key of a follow-up alert for the problems with this key. */
-export function furtherKey(key: string, causeCode: string): string {
+export function followUpKey(key: string, causeCode: string): string {
   return `${key}#${causeCode.slice(0, ALERT_LINE_MAX)}`;
 }
 
@@ -30,6 +30,6 @@ export function isAbout(
 }
 
 /** Whether one of these problems with the alert's key keeps it open. A lost node hides whether the earlier cause has ended. */
-export function lasts(alert: OpenAlert, problems: readonly Problem[]): boolean {
+export function isStillFiring(alert: OpenAlert, problems: readonly Problem[]): boolean {
   return problems.some((problem) => problem.lostNodeId !== undefined || isAbout(alert, problem));
 }

@@ -1,8 +1,8 @@
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { CallWebhook } from "../../ports/webhook.ts";
-import { durationText } from "../../rules/words.ts";
-import { ALERT_SHORT_TEXT_MAX, WEBHOOK_ANSWER_MS } from "./limits.ts";
+import { durationText } from "../../rules/format.ts";
+import { ALERT_SHORT_TEXT_MAX, WEBHOOK_TIMEOUT_MS } from "./limits.ts";
 
 interface Sender {
   readonly clock: Clock;
@@ -43,13 +43,13 @@ function call(sender: Sender, request: Parameters<CallWebhook>[0]): Promise<numb
       throw withoutUrl(error, signal);
     }
   };
-  return withDeadline(sender.clock, WEBHOOK_ANSWER_MS, attempt, sender.signal);
+  return withDeadline(sender.clock, WEBHOOK_TIMEOUT_MS, attempt, sender.signal);
 }
 
 /** Reduces an error to its code, because its message can quote the secret URL. */
 function withoutUrl(error: unknown, signal: AbortSignal): Error {
   if (signal.aborted)
-    return new Error(`the receiver did not answer within ${durationText(WEBHOOK_ANSWER_MS)}`);
+    return new Error(`the receiver did not answer within ${durationText(WEBHOOK_TIMEOUT_MS)}`);
   const { code = "no code" } = error as { code?: string };
   return new Error(`the request failed (${code})`);
 }

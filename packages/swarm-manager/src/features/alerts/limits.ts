@@ -4,7 +4,7 @@ import type { BackoffRange } from "@waggle/swarm-state/internal";
 export const ALERT_AFTER_MS = 60_000;
 
 /** A message also includes the changes that have lasted this long. It waits for more recent ones, for at most twice this time. */
-export const ALERT_GATHER_MS = 15_000;
+export const ALERT_GROUP_WAIT_MS = 15_000;
 
 /** The flapping window. A problem that returns within this time after it was resolved must then be absent this long to count as resolved. */
 export const ALERT_FLAPPING_MS = 900_000;
@@ -19,7 +19,7 @@ export const ALERT_SPACING_MS = 120_000;
 export const ALERT_SEARCH_MS = 5_000;
 
 /** After a long scan, the leader waits this many times its duration, but at most a minute. */
-export const ALERT_REST_FACTOR = 20;
+export const ALERT_IDLE_FACTOR = 20;
 
 /** The leader periodically scans all objects, to find what expires. It waits this time for each node and task, but at least a minute. */
 export const ALERT_SWEEP_MS_PER_OBJECT = 10;
@@ -46,7 +46,7 @@ export const ALERT_LISTED_MAX = 50;
 export const WEBHOOK_URL_MAX = 4_096;
 
 /** Timeout for a webhook's response. */
-export const WEBHOOK_ANSWER_MS = 10_000;
+export const WEBHOOK_TIMEOUT_MS = 10_000;
 
 /** Delays after failed requests to a webhook. */
 export const WEBHOOK_BACKOFF: BackoffRange = { minMs: 5_000, maxMs: 60_000 };

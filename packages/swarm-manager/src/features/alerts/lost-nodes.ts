@@ -3,7 +3,7 @@ import { type Node, type Service, STACK_LABEL, type Task, type View } from "@wag
 import { isJob } from "../../control/methods/service.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { meetsConstraints } from "../../planner/placement.ts";
-import { isLive, isUnassigned } from "../../planner/task-facts.ts";
+import { isLive, isUnassigned } from "../../planner/task-predicates.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import { findStack, membersOf } from "../../rules/stack-members.ts";
 import { failingStandbyOf } from "./causes.ts";

@@ -1,16 +1,16 @@
 import { clusterOf, type OpenAlert, type Transaction } from "@waggle/swarm-state";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
-import { counted, durationText, firstFew } from "../../rules/words.ts";
+import { pluralize, durationText, firstFew } from "../../rules/format.ts";
 import { timeText } from "../https/describe.ts";
 import { isAbout, problemKeyOf } from "./coverage.ts";
 import { ALERT_FINDINGS_MAX, ALERT_LINE_MAX, ALERT_LISTED_MAX, ALERT_TEXT_MAX } from "./limits.ts";
-import type { LeaderFacts, Problem } from "./problems.ts";
+import type { AlertContext, Problem } from "./problems.ts";
 
 const FENCE = "```";
 
 /** What one message reports. */
-export interface News {
+export interface AlertChanges {
   readonly began: readonly OpenAlert[];
   readonly ended: readonly OpenAlert[];
   /** All current problems. */
@@ -21,14 +21,14 @@ export interface News {
 export function buildAlertBody(
   tx: Transaction,
   id: string,
-  news: News,
-  facts: LeaderFacts,
+  news: AlertChanges,
+  facts: AlertContext,
 ): string {
   const { began, ended } = news;
   const swarm = clusterOf(tx)?.id ?? "";
   const counts = [
-    ...(began.length > 0 ? [counted(began.length, "new problem")] : []),
-    ...(ended.length > 0 ? [`${counted(ended.length, "problem")} ended`] : []),
+    ...(began.length > 0 ? [pluralize(began.length, "new problem")] : []),
+    ...(ended.length > 0 ? [`${pluralize(ended.length, "problem")} ended`] : []),
   ];
   let text = `Waggle swarm ${swarm}, ${timeText(facts.systemClock.now())}: ${counts.join(", ")}.\n${FENCE}`;
   for (const line of linesOf(tx, news, facts)) {
@@ -44,7 +44,7 @@ export function buildAlertBody(
 }
 
 /** Yields the lines of a message. The most urgent lines come first, because the end may be cut. */
-function* linesOf(tx: Transaction, news: News, facts: LeaderFacts): Generator<string> {
+function* linesOf(tx: Transaction, news: AlertChanges, facts: AlertContext): Generator<string> {
   const { began, ended, problems } = news;
   const nodeAlerts = began.filter(({ key }) => key.endsWith("/node-down"));
   const lostNodeIds = new Set(nodeAlerts.map(idOf));
@@ -75,7 +75,7 @@ function effectLines(
 }
 
 /** Describes the state of the quorum. Empty if all managers respond. */
-function quorumLine(facts: LeaderFacts): string[] {
+function quorumLine(facts: AlertContext): string[] {
   const voters = [...facts.managers().values()].filter(({ learner }) => !learner);
   const answering = voters.filter(({ reachability }) => reachability === "reachable").length;
   if (answering === voters.length) return [];

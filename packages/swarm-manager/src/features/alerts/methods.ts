@@ -9,7 +9,7 @@ import { requireObject } from "../../require.ts";
 import { isRestricted, refusal } from "../../rules/ownership.ts";
 import type { AlertReads, AlertWrites, PerAlertUrl } from "./api.ts";
 import { deliver } from "./deliver.ts";
-import { WEBHOOK_ANSWER_MS, WEBHOOK_URL_MAX } from "./limits.ts";
+import { WEBHOOK_TIMEOUT_MS, WEBHOOK_URL_MAX } from "./limits.ts";
 
 export const alertReads: ReadMethods<AlertReads> = {
   getAlerts: async (view, _request, { askFailingWork }) => {
@@ -48,7 +48,7 @@ export const alertWrites: WriteMethods<AlertWrites> = {
   testAlerts: {
     request: record({ clusterId: requestId }),
     answer: record({ webhook: optional(number()), heartbeat: optional(number()) }),
-    timeoutMs: 2 * WEBHOOK_ANSWER_MS + FORWARD_RETRY_FOR_MS,
+    timeoutMs: 2 * WEBHOOK_TIMEOUT_MS + FORWARD_RETRY_FOR_MS,
     run: (context, { clusterId }) => testUrls(context, clusterId),
   },
 };

@@ -12,8 +12,8 @@ import { failingWorkFinding } from "../../explain/failing-work.ts";
 import { withFork } from "../../explain/fork.ts";
 import { stateFindings } from "../../explain/state-check.ts";
 import type { FailingWork, LeaderContext } from "../../loop/reconcilers.ts";
-import { isLive } from "../../planner/task-facts.ts";
-import { namedNode } from "../../rules/words.ts";
+import { isLive } from "../../planner/task-predicates.ts";
+import { namedNode } from "../../rules/format.ts";
 import { explainFailingRoutes, failingRoutesOf } from "../routes/failing.ts";
 import { explainCertificates } from "../routes/views.ts";
 import { explainFailures } from "../stacks/explain.ts";
@@ -22,7 +22,7 @@ import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./lim
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 
 /** The parts of the leader's context that alerts use. */
-export interface LeaderFacts
+export interface AlertContext
   extends LeaderContext, Pick<ControlContext, "managers" | "membership"> {
   /** Resolves when a quorum has confirmed the leader. */
   readonly barrier: () => Promise<void>;
@@ -47,18 +47,21 @@ export interface Problem {
 }
 
 /** A crash loop goes through several of these causes, and is one problem. */
-const OF_TASKS: ReadonlySet<FindingCause> = new Set([
+const TASK_CAUSES: ReadonlySet<FindingCause> = new Set([
   ...(["failed", "rejected", "restarted", "not-restarted", "starting", "task-paused"] as const),
   ...(["no-suitable-node", "node-without-task", "replacement-held"] as const),
   ...(["waits-for-volume", "waits-for-old-task"] as const),
 ]);
 
 /** A node reports these causes, so its services need no alerts for them. */
-const OF_NODES: ReadonlySet<FindingCause> = new Set(["node-condition", "port-not-open"] as const);
+const NODE_CAUSES: ReadonlySet<FindingCause> = new Set([
+  "node-condition",
+  "port-not-open",
+] as const);
 
 /** Finds the problems of a swarm. It explains only the objects that have changed, and from time to time all objects. */
-export class Problems {
-  readonly #facts: LeaderFacts;
+export class ProblemScanner {
+  readonly #facts: AlertContext;
   /** The objects to explain again, as `KIND/ID`. */
   readonly #changed = new Set<string>();
   /** The known problems, by `KIND/ID` of their object. */
@@ -66,7 +69,7 @@ export class Problems {
   #hasNodeChanged = false;
   #sweepAtMs = 0;
 
-  constructor(facts: LeaderFacts) {
+  constructor(facts: AlertContext) {
     this.#facts = facts;
   }
 
@@ -140,7 +143,7 @@ async function problemsOf(
   const object = view.get(kind, id);
   if (object === undefined) return [];
   if (object.kind === "service") return ofService(context, object);
-  if (object.kind === "node") return ofNode(context, object, managers.get(id));
+  if (object.kind === "node") return problemsOfNode(context, object, managers.get(id));
   const key = `${name}/deployment`;
   const subject = `stack ${object.name}`;
   const findings = explainFailures(view, object).filter(isProblem);
@@ -149,7 +152,11 @@ async function problemsOf(
 }
 
 /** The problems of a node. Those of standby copies are left out, because they are reported for their services. So are suspicions, which end soon either way. */
-function ofNode(context: ExplainContext, node: Node, manager: ManagerView | undefined): Problem[] {
+function problemsOfNode(
+  context: ExplainContext,
+  node: Node,
+  manager: ManagerView | undefined,
+): Problem[] {
   const subject = `node ${namedNode(context.view, node.id).name}`;
   return findingsOfNode(context, node, { manager, suspicion: undefined })
     .filter(
@@ -176,7 +183,7 @@ async function ofService(context: ExplainContext, service: Service): Promise<Pro
   ];
   const problemOf = ({ host, ...finding }: (typeof findings)[number]): Problem => {
     const { cause, atMs, related } = finding;
-    const isOfTasks = OF_TASKS.has(cause);
+    const isOfTasks = TASK_CAUSES.has(cause);
     const causeCodes = host === undefined ? causeCodesOfService(view, service, finding) : [host];
     const mayMissOthers = cause === "route-failing" || (isOfTasks && isCrash(causeCodes));
     const runsAgain =
@@ -193,7 +200,7 @@ async function ofService(context: ExplainContext, service: Service): Promise<Pro
     };
   };
   return findings
-    .filter((finding) => isProblem(finding) && !OF_NODES.has(finding.cause))
+    .filter((finding) => isProblem(finding) && !NODE_CAUSES.has(finding.cause))
     .map(problemOf);
 }
 

@@ -2,10 +2,10 @@ import type { Alerts, Change, View } from "@waggle/swarm-state";
 import { ALERTS_ID, type BackoffRange } from "@waggle/swarm-state/internal";
 import type { LeaderReconciler } from "../../loop/reconcilers.ts";
 import type { CallWebhook } from "../../ports/webhook.ts";
-import type { LeaderFacts } from "./problems.ts";
+import type { AlertContext } from "./problems.ts";
 import { deliver } from "./deliver.ts";
 import { ALERT_SEARCH_MS, HEARTBEAT_INTERVAL_MS, WEBHOOK_BACKOFF } from "./limits.ts";
-import type { Reporter } from "./reporter.ts";
+import type { AlertReporter } from "./reporter.ts";
 
 /** The reconciler's work queue keys. They run independently, so a slow receiver delays only its own requests. */
 const WORK: Readonly<Record<string, string>> = {
@@ -14,10 +14,10 @@ const WORK: Readonly<Record<string, string>> = {
   heartbeat: "send the heartbeat",
 };
 
-type Context = LeaderFacts & { readonly callWebhook: CallWebhook };
+type Context = AlertContext & { readonly callWebhook: CallWebhook };
 
 /** Writes messages about problems to the state, posts them in their order, and sends heartbeats. */
-export function createAlertReconciler(context: LeaderFacts): LeaderReconciler | undefined {
+export function createAlertReconciler(context: AlertContext): LeaderReconciler | undefined {
   const { callWebhook } = context;
   return callWebhook && new AlertReconciler({ ...context, callWebhook });
 }
@@ -27,7 +27,7 @@ class AlertReconciler implements LeaderReconciler {
   readonly retry: BackoffRange = WEBHOOK_BACKOFF;
   readonly #context: Context;
   /** Present only while a webhook is set. */
-  #reporter: Reporter | undefined;
+  #reporter: AlertReporter | undefined;
   /** The last message that the webhook has accepted. It is not repeated if its removal from the state fails. */
   #postedId = "";
 
@@ -100,9 +100,9 @@ class AlertReconciler implements LeaderReconciler {
   }
 
   /** Lazy-loads the reporter, so that only a swarm with a webhook loads the `explain` code. */
-  async #createReporter(): Promise<Reporter> {
+  async #createReporter(): Promise<AlertReporter> {
     const loading = import("./reporter.ts");
     const loaded = await (this.#context.load?.(loading) ?? loading);
-    return new loaded.Reporter(this.#context);
+    return new loaded.AlertReporter(this.#context);
   }
 }

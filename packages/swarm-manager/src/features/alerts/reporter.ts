@@ -7,27 +7,27 @@ import {
   WAITING_MESSAGES_MAX,
 } from "@waggle/swarm-state/internal";
 import { groupBy } from "../../internal/maps.ts";
-import { furtherKey, lasts, newCausesOf, problemKeyOf } from "./coverage.ts";
-import { Differences } from "./differences.ts";
+import { followUpKey, isStillFiring, newCausesOf, problemKeyOf } from "./coverage.ts";
+import { PendingTransitions } from "./pending-transitions.ts";
 import {
   ALERT_AFTER_MS,
   ALERT_BURST_MAX,
   ALERT_CAUSES_MAX,
   ALERT_FLAPPING_MS,
   ALERT_LINE_MAX,
-  ALERT_REST_FACTOR,
+  ALERT_IDLE_FACTOR,
   ALERT_SEARCH_MS,
   ALERT_SPACING_MS,
 } from "./limits.ts";
-import { buildAlertBody, type News } from "./message.ts";
-import { type LeaderFacts, type Problem, Problems } from "./problems.ts";
+import { buildAlertBody, type AlertChanges } from "./message.ts";
+import { type AlertContext, type Problem, ProblemScanner } from "./problems.ts";
 
 /** What one comparison of the problems with the open alerts reads. */
 interface Comparison {
   /** The open alerts. This map and `problems` are keyed by problem key. */
   readonly open: ReadonlyMap<string, readonly OpenAlert[]>;
   readonly problems: ReadonlyMap<string, readonly Problem[]>;
-  readonly differences: Differences;
+  readonly differences: PendingTransitions;
   readonly nowMs: number;
 }
 
@@ -35,19 +35,19 @@ interface Comparison {
  * Compares the problems with the open alerts, and writes a message about the differences that last. A new leader counts
  * all times from its own start, so it ends no alert before it has watched for a minute.
  */
-export class Reporter {
-  readonly problems: Problems;
+export class AlertReporter {
+  readonly problems: ProblemScanner;
   /** Whether the write of a message is under way, or has failed. */
   isStoring = false;
-  readonly #facts: LeaderFacts;
+  readonly #facts: AlertContext;
   /** What the last comparison has found. */
-  #differences: Differences | undefined;
+  #differences: PendingTransitions | undefined;
   /** When alerts have ended, by the key of their problems. */
   readonly #endedMs = new Map<string, number>();
 
-  constructor(facts: LeaderFacts) {
+  constructor(facts: AlertContext) {
     this.#facts = facts;
-    this.problems = new Problems(facts);
+    this.problems = new ProblemScanner(facts);
   }
 
   /** Compares problems with alerts, and queues a message if one is due. Returns the time of the next call. */
@@ -57,7 +57,7 @@ export class Reporter {
     let news = this.#compare(await this.problems.search("changed"));
     // The texts of a message must be up to date, also those of problems whose objects have not changed.
     if (news !== undefined) news = this.#compare(await this.problems.search("changed-and-known"));
-    const restMs = Math.min((clock.now() - startMs) * ALERT_REST_FACTOR, ALERT_AFTER_MS);
+    const restMs = Math.min((clock.now() - startMs) * ALERT_IDLE_FACTOR, ALERT_AFTER_MS);
     this.isStoring = true;
     if (news !== undefined) await this.#storeMessage(news);
     this.isStoring = false;
@@ -65,11 +65,11 @@ export class Reporter {
   }
 
   /** The content of the message that is due now, if one is. */
-  #compare(problems: readonly Problem[]): News | undefined {
+  #compare(problems: readonly Problem[]): AlertChanges | undefined {
     const nowMs = this.#facts.clock.now();
     const alerts = this.#facts.store.view().get("alerts", ALERTS_ID);
     if (alerts === undefined) return undefined;
-    const differences = new Differences(nowMs, this.#differences);
+    const differences = new PendingTransitions(nowMs, this.#differences);
     this.#differences = differences;
     const comparison = {
       open: groupBy(alerts.open, problemKeyOf),
@@ -80,7 +80,7 @@ export class Reporter {
     const ended = findEnded(comparison);
     const mayOpenMore = alerts.open.length - ended.length < OPEN_ALERTS_MAX;
     const began = mayOpenMore ? this.#findBegun(comparison) : [];
-    if (!differences.isMessageDue || !hasRoomForMessage(alerts, nowMs)) return undefined;
+    if (!differences.isMessageDue || !isWithinRateLimit(alerts, nowMs)) return undefined;
     return { began, ended: [...ended, ...findReplaced(comparison, began, ended)], problems };
   }
 
@@ -95,7 +95,7 @@ export class Reporter {
         const alertKeys =
           alerts.length === 0
             ? [key]
-            : newCausesOf(problem, alerts).map((code) => furtherKey(key, code));
+            : newCausesOf(problem, alerts).map((code) => followUpKey(key, code));
         return alertKeys.flatMap((alertKey) => {
           const { sinceMs, hasLasted } = differences.note(
             "began",
@@ -130,7 +130,7 @@ export class Reporter {
   }
 
   /** Stores the message atomically with the alerts that it opens and resolves, so a new leader neither loses nor repeats it. */
-  async #storeMessage(news: News): Promise<void> {
+  async #storeMessage(news: AlertChanges): Promise<void> {
     const { store, newId, clock } = this.#facts;
     const ended = new Set(news.ended.map(({ key }) => key));
     await store.update((tx) => {
@@ -159,9 +159,9 @@ function findEnded({ open, problems, differences, nowMs }: Comparison): OpenAler
     const key = problemKeyOf(alert);
     const present = problems.get(key) ?? [];
     // A node that is down reports no conditions, so its other alerts stay open.
-    if (lasts(alert, present) || problems.has(`${kind}/${id}/node-down`)) continue;
+    if (isStillFiring(alert, present) || problems.has(`${kind}/${id}/node-down`)) continue;
     // The last alert of a problem stays until the new cause has one.
-    const isLast = open.get(key)?.some((other) => lasts(other, present)) !== true;
+    const isLast = open.get(key)?.some((other) => isStillFiring(other, present)) !== true;
     if (present.length > 0 && isLast) continue;
     // A problem that has returned before must be absent for longer.
     const extraMs = alert.hasReturned ? ALERT_FLAPPING_MS - ALERT_AFTER_MS : 0;
@@ -182,13 +182,15 @@ function findReplaced(
     .flatMap((key) =>
       (open.get(key) ?? []).filter(
         (alert) =>
-          !alert.hasReturned && !ended.includes(alert) && !lasts(alert, problems.get(key) ?? []),
+          !alert.hasReturned &&
+          !ended.includes(alert) &&
+          !isStillFiring(alert, problems.get(key) ?? []),
       ),
     );
 }
 
 /** Whether the rate limit allows another message. Each message moves `messagesUntilMs` ahead by one spacing. A burst has ended when that time is too far ahead. */
-function hasRoomForMessage({ waiting, messagesUntilMs }: Alerts, nowMs: number): boolean {
+function isWithinRateLimit({ waiting, messagesUntilMs }: Alerts, nowMs: number): boolean {
   const aheadMs = (ALERT_BURST_MAX - 1) * ALERT_SPACING_MS;
   return waiting.length < WAITING_MESSAGES_MAX && messagesUntilMs <= nowMs + aheadMs;
 }

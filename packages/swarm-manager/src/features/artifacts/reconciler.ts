@@ -3,7 +3,7 @@ import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts"
 import { ARTIFACT_KEEP_MS, COLLECT_INTERVAL_MS, COLLECT_WRITES_MAX } from "./limits.ts";
 
 /** The kinds of objects that reference artifacts. */
-const USERS = ["revision", "service", "task"] as const;
+const REFERRING_KINDS = ["revision", "service", "task"] as const;
 
 /** Deletes artifacts that nothing has referenced for a day. Each manager then deletes their files. A key is the id of an artifact. */
 export function createArtifactReconciler({
@@ -35,7 +35,7 @@ export function createArtifactReconciler({
 /** Applies the retention rules to an artifact. Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
 function aged(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
   const { digest, createdAtMs, unusedSinceMs } = artifact;
-  if (USERS.some((kind) => view.countBy(kind, "artifact", digest) > 0))
+  if (REFERRING_KINDS.some((kind) => view.countBy(kind, "artifact", digest) > 0))
     return unusedSinceMs === undefined ? artifact : { ...artifact, unusedSinceMs: undefined };
   // A deployment names a new artifact only after all of its uploads.
   if (nowMs - createdAtMs < COLLECT_INTERVAL_MS) return artifact;

@@ -10,11 +10,11 @@ import { backoffMs, withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { Logger } from "../../logger.ts";
 import type { AcmePort, IssuerPort } from "../../ports/issuer.ts";
-import { forAccount, kindOfOrder, orderAllowedAtMs, withOrder } from "./attempts.ts";
-import { checkName } from "./check.ts";
+import { forAccount, kindOfOrder, orderAllowedAtMs, withOrder } from "./order-rate-limits.ts";
+import { checkName } from "./self-check.ts";
 import {
   ACME_STEP_MS,
-  ASK_MS,
+  RENEWAL_INFO_POLL_MS,
   BUSY_PAUSE_MS_MAX,
   CHECK_BACKOFF,
   CHECK_DELAY_MS,
@@ -54,10 +54,10 @@ export interface AcmeStep {
 }
 
 /** The delay in milliseconds before the step is repeated. `undefined` if the stored state determines the next step. */
-export type Pause = number | undefined;
+export type RetryDelay = number | undefined;
 
 /** Checks the name, and stores the key of an order. A failing check only delays the order. */
-export async function beginOrder(step: AcmeStep): Promise<Pause> {
+export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
   const { store, issuer, certificate, repeats } = step;
   const name = { host: certificate.name, token: step.newId(), thumbprint: step.account.thumbprint };
   const problem = await withDeadline(
@@ -66,7 +66,7 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
     (signal) => checkName({ ...name, view: store.view(), issuer, signal }),
     step.signal,
   );
-  let pause: Pause;
+  let pause: RetryDelay;
   await change(step, (present, tx, account) => {
     const isRequested = present.isRequested === true;
     const mayOrder =
@@ -96,7 +96,7 @@ export async function beginOrder(step: AcmeStep): Promise<Pause> {
 }
 
 /** Advances an ACME order. Its URL is stored before the CA validates or issues anything, so no leader orders a certificate twice. */
-export async function advanceOrder(step: AcmeStep): Promise<Pause> {
+export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
   const {
     issuer,
     account: { directoryUrl },
@@ -134,24 +134,24 @@ export async function advanceOrder(step: AcmeStep): Promise<Pause> {
     askAtMs: 0,
   });
   // If the successor of an urgent certificate is urgent from its start, the pause holds. Otherwise the orders might never end.
-  const next = isUrgent(issued) ? await withPresentWindow(step, fresh) : fresh;
+  const next = isUrgent(issued) ? await refreshRenewalWindow(step, fresh) : fresh;
   await change(step, (present, tx) => afterSuccess(present, next, tx.nowMs));
   return undefined;
 }
 
-export async function askForWindow(step: AcmeStep): Promise<Pause> {
+export async function askForWindow(step: AcmeStep): Promise<RetryDelay> {
   const { issued } = step.certificate;
   if (issued === undefined) return undefined;
-  const next = await withPresentWindow(step, issued);
+  const next = await refreshRenewalWindow(step, issued);
   await change(step, (present) => afterWindow(present, next));
   return undefined;
 }
 
 /** Fetches the CA's current renewal window. Without a response, the renewal time is unchanged. */
-function withPresentWindow(step: AcmeStep, issued: KeyedCertificate): Promise<KeyedCertificate> {
+function refreshRenewalWindow(step: AcmeStep, issued: KeyedCertificate): Promise<KeyedCertificate> {
   return call(step, (acme) => acme.renewalWindow(issued.chain)).then(
     (window) => withWindow(issued, window, step.clock.now()),
-    () => ({ ...issued, askAtMs: step.clock.now() + ASK_MS.usual }),
+    () => ({ ...issued, askAtMs: step.clock.now() + RENEWAL_INFO_POLL_MS.usual }),
   );
 }
 
@@ -166,7 +166,7 @@ function attempt<T>(
 }
 
 /** Stores the failure, unless it is expected to clear within seconds. */
-async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<Pause> {
+async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<RetryDelay> {
   const { certificate, clock, repeats } = step;
   const { code, retryAfterMs = Infinity } = failure;
   const isBusy =

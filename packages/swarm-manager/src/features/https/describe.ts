@@ -6,7 +6,7 @@ import type {
   KeyedCertificate,
   View,
 } from "@waggle/swarm-state";
-import { forAccount, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
+import { forAccount, kindOfOrder, orderAllowedAtMs } from "./order-rate-limits.ts";
 import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
 /** The status of a host name's certificate, with its expiry and any problem. Contains no key. */

@@ -76,14 +76,14 @@ export const ORDER_BURSTS: Readonly<Record<"renewal" | "first" | "retry", number
 export const RENEWAL_PAUSE_MS: number = 36 * HOUR_MS;
 
 /** The interval for polling the CA's renewal information: the default, and the bounds on its `Retry-After`. */
-export const ASK_MS: Readonly<Record<"usual" | "min" | "max", number>> = {
+export const RENEWAL_INFO_POLL_MS: Readonly<Record<"usual" | "min" | "max", number>> = {
   usual: 6 * HOUR_MS,
   min: HOUR_MS,
   max: 24 * HOUR_MS,
 };
 
 /** The leader rechecks all host names this often, because the system clock may have been set. */
-export const SURVEY_INTERVAL_MS: number = 10 * MINUTE_MS;
+export const CERTIFICATE_RESYNC_MS: number = 10 * MINUTE_MS;
 
 /** Characters of an authority's roots as PEM. */
 export const TRUSTED_ROOTS_LENGTH_MAX = 65_536;

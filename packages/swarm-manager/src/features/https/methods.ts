@@ -1,7 +1,7 @@
 import { certificateOf, issuersOf, type Transaction } from "@waggle/swarm-state";
 import { flag, optional, record } from "@waggle/swarm-state/schema";
 import { anyText } from "../../requests.ts";
-import { forAccount, heldUntilMs } from "./attempts.ts";
+import { forAccount, heldUntilMs } from "./order-rate-limits.ts";
 import type { AcmeRequest, CertificateReads, CertificateWrites } from "./api.ts";
 import { describeCertificate, NO_AUTHORITY, timeText } from "./describe.ts";
 import { ACME_STEP_MS } from "./limits.ts";

@@ -1,6 +1,6 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { AcmeAccount, Certificate, KeyedCertificate, View } from "@waggle/swarm-state";
-import { forAccount, heldUntilMs, kindOfOrder, orderAllowedAtMs } from "./attempts.ts";
+import { forAccount, heldUntilMs, kindOfOrder, orderAllowedAtMs } from "./order-rate-limits.ts";
 import { CERTIFICATES_MAX } from "./limits.ts";
 import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
@@ -11,10 +11,10 @@ import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts
  * - `advance`: does what the order needs next.
  * - `ask`: asks the authority when to renew.
  */
-export type Action = "remove" | "issue" | "begin" | "advance" | "ask";
+export type CertificateAction = "remove" | "issue" | "begin" | "advance" | "ask";
 
 export interface Step {
-  readonly action: Action;
+  readonly action: CertificateAction;
   /** When the step is due, by the clock of the replicated state. */
   readonly atMs: number;
   /** Whether the name has a problem. Other names go first. */
@@ -22,13 +22,13 @@ export interface Step {
 }
 
 /** The current time by two clocks. The clock of the replicated state measures delays, and never goes back. The system clock says whether a certificate is valid. */
-export interface Times {
+export interface ClockReadings {
   readonly stateMs: number;
   readonly systemMs: number;
 }
 
 /** What is due next for a host name. It follows from the state alone. */
-export function nextStep(view: View, host: string, times: Times): Step | undefined {
+export function nextStep(view: View, host: string, times: ClockReadings): Step | undefined {
   const stored = certificateOf(view, host);
   if (!isNeeded(view, host)) {
     if (stored === undefined) return undefined;
@@ -71,11 +71,11 @@ function orderStep(certificate: Certificate, account: AcmeAccount, renewalMs: nu
 }
 
 /** Returns when to renew: by the system clock, or by the certificate's age if that clock is behind. */
-function renewalTime(issued: KeyedCertificate, times: Times): number {
+function renewalTime(issued: KeyedCertificate, times: ClockReadings): number {
   const byAge = issued.orderedAtMs + (issued.renewAtMs - issued.notBeforeMs);
   return Math.min(inStateTime(issued.renewAtMs, times), byAge);
 }
 
-function inStateTime(ms: number, { stateMs, systemMs }: Times): number {
+function inStateTime(ms: number, { stateMs, systemMs }: ClockReadings): number {
   return stateMs + (ms - systemMs);
 }

@@ -1,9 +1,9 @@
 import type { Certificate, CertificateProblem, KeyedCertificate } from "@waggle/swarm-state";
 import { backoffMs } from "@waggle/swarm-state/internal";
 import type { AcmePort } from "../../ports/issuer.ts";
-import { heldUntilMs } from "./attempts.ts";
+import { heldUntilMs } from "./order-rate-limits.ts";
 import {
-  ASK_MS,
+  RENEWAL_INFO_POLL_MS,
   FAILURE_WINDOW_MS,
   ORDER_AGE_MS_MAX,
   ORDER_BACKOFF_MS,
@@ -52,7 +52,7 @@ export function withWindow(
   nowMs: number,
 ): KeyedCertificate {
   if (window === undefined) return { ...issued, askAtMs: undefined };
-  const { startMs, endMs, retryAfterMs = ASK_MS.usual } = window;
+  const { startMs, endMs, retryAfterMs = RENEWAL_INFO_POLL_MS.usual } = window;
   const share = Number.parseInt(issued.serial.slice(-4), 16) / 0x10000;
   const renewAtMs = Math.min(
     Math.round(startMs + share * (endMs - startMs)),
@@ -61,7 +61,8 @@ export function withWindow(
   return {
     ...issued,
     renewAtMs,
-    askAtMs: nowMs + Math.min(Math.max(retryAfterMs, ASK_MS.min), ASK_MS.max),
+    askAtMs:
+      nowMs + Math.min(Math.max(retryAfterMs, RENEWAL_INFO_POLL_MS.min), RENEWAL_INFO_POLL_MS.max),
   };
 }
 

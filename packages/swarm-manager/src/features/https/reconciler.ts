@@ -1,12 +1,12 @@
 import { certificateOf, type Change, issuersOf, type View } from "@waggle/swarm-state";
-import type { BackoffRange, Place } from "@waggle/swarm-state/internal";
-import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
+import type { BackoffRange, QueuePosition } from "@waggle/swarm-state/internal";
+import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
-import { advanceOrder, askForWindow, beginOrder, type Pause } from "./acme-steps.ts";
-import { forAccount } from "./attempts.ts";
-import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, SURVEY_INTERVAL_MS } from "./limits.ts";
+import { advanceOrder, askForWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";
+import { forAccount } from "./order-rate-limits.ts";
+import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, CERTIFICATE_RESYNC_MS } from "./limits.ts";
 import { allHosts, hostsOf } from "../../rules/routes/certificate-names.ts";
-import { type Action, nextStep, type Step } from "./next-step.ts";
+import { type CertificateAction, nextStep, type Step } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
 
 const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: askForWindow };
@@ -20,11 +20,14 @@ export function createHttpsReconciler(context: LeaderContext): LeaderReconciler 
 class HttpsReconciler implements LeaderReconciler {
   readonly name = "https";
   readonly parallelMax: number = CERTIFICATE_STEPS_MAX;
-  readonly resyncMs: number = SURVEY_INTERVAL_MS;
+  readonly resyncMs: number = CERTIFICATE_RESYNC_MS;
   readonly retry: BackoffRange = CHECK_BACKOFF;
   readonly #context: LeaderContext & { readonly issuer: IssuerPort };
   /** Counts the repeated polls and checks of each host name. They are not written to the state. */
-  readonly #repeated = new Map<string, { action: Action; count: number; atMs: number }>();
+  readonly #repeated = new Map<
+    string,
+    { action: CertificateAction; count: number; atMs: number }
+  >();
 
   constructor(context: LeaderContext & { readonly issuer: IssuerPort }) {
     this.#context = context;
@@ -34,7 +37,7 @@ class HttpsReconciler implements LeaderReconciler {
     return `update the certificate of ${host}`;
   }
 
-  concerns(host: string, { services }: Subject): boolean {
+  concerns(host: string, { services }: ExplainSubject): boolean {
     return services.some((service) => hostsOf(service).has(host));
   }
 
@@ -61,7 +64,7 @@ class HttpsReconciler implements LeaderReconciler {
    * Assigns a queue lane and priority. Steps without the network have their own lane, so a slow authority delays none of them. Orders under way go first,
    * and names with a problem last.
    */
-  placeOf(host: string, view: View): Place {
+  placeOf(host: string, view: View): QueuePosition {
     const { action = "remove", isFailing = false } = this.#nextStep(view, host) ?? {};
     const rank = (isFailing ? 2 : 0) + (action === "advance" ? 0 : 1);
     return { lane: action in ACME_STEPS ? "network" : "local", rank };
@@ -84,10 +87,10 @@ class HttpsReconciler implements LeaderReconciler {
 
   async #carryOut(
     host: string,
-    action: Action,
+    action: CertificateAction,
     repeats: number,
     signal: AbortSignal,
-  ): Promise<Pause> {
+  ): Promise<RetryDelay> {
     const { store, issuer, newId } = this.#context;
     if (action === "issue" || action === "remove") {
       await store.update((tx) => {

@@ -26,7 +26,7 @@ import { requireObject } from "../../require.ts";
 import { isRestricted, requireOwner } from "../../rules/ownership.ts";
 import { requireNoDataRollback } from "../stacks/data/abandoned-writers.ts";
 import { writeFile } from "../stacks/files.ts";
-import { DEPLOY_ANSWER_MS, STACK_TEXT_MAX } from "../stacks/limits.ts";
+import { DEPLOY_REQUEST_TIMEOUT_MS, STACK_TEXT_MAX } from "../stacks/limits.ts";
 import { stackSpecSchema } from "../stacks/methods.ts";
 import { propose } from "../stacks/proposal.ts";
 import { resolve } from "../stacks/write-service.ts";
@@ -62,7 +62,7 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
   createOneOff: {
     request: createRequest,
     answer: serviceSchema,
-    timeoutMs: DEPLOY_ANSWER_MS,
+    timeoutMs: DEPLOY_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
       checkParameters(createRequest, "request", request);
       const { store, newId } = context;

@@ -1,5 +1,5 @@
 import type { ServiceSpec, View } from "@waggle/swarm-state";
-import { runsAtOnce } from "../../control/methods/service.ts";
+import { runsImmediately } from "../../control/methods/service.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { resolve } from "../stacks/write-service.ts";
 
@@ -16,7 +16,7 @@ export function rolledBackJob(view: View, name: string): ServiceSpec | undefined
     const inEffect = isUnreached ? lastGoodOf(history) : deployment;
     if (inEffect?.rollbackTo === undefined) continue;
     const wanted = contentOf(view, inEffect).services.find(({ spec }) => spec.name === name);
-    if (wanted !== undefined && runsAtOnce(wanted.spec)) return resolve(view, wanted);
+    if (wanted !== undefined && runsImmediately(wanted.spec)) return resolve(view, wanted);
   }
   return undefined;
 }

@@ -16,7 +16,7 @@ import {
 import { NAME_LENGTH_MAX } from "../../control/limits.ts";
 import { isJob } from "../../control/methods/service.ts";
 import { byAge } from "../../planner/replicas.ts";
-import { isAvailable, wasAssigned } from "../../planner/task-facts.ts";
+import { isAvailable, wasAssigned } from "../../planner/task-predicates.ts";
 import { isPlacedByPins, pinnedVolumesOf } from "../../planner/volumes/pins.ts";
 import type { OneOffCommand } from "./api.ts";
 

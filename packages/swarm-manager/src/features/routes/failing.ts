@@ -1,7 +1,7 @@
 import { type Node, type NodeDescription, routesOf, type Service } from "@waggle/swarm-state";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
-import { counted, nodeNames } from "../../rules/words.ts";
+import { pluralize, nodeNames } from "../../rules/format.ts";
 
 /** Lists the routes that a node reports as failing. The report of a node that is down is outdated, and ignored. */
 export function failingRoutesOf({
@@ -35,7 +35,7 @@ export async function explainFailingRoutes(
       const text = `Most requests for ${host}${path} fail with a server error, such as status ${status}.`;
       const finding = problem("route-failing", text, {
         details: [
-          `They reach ${name} through ${counted(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}).`,
+          `They reach ${name} through ${pluralize(nodeIds.length, "node")} (${nodeNames(view, nodeIds)}).`,
         ],
         advice: [`Read its output: \`swarm-node service logs --tail 50 ${name}\`.`],
         related: [{ kind: "service", id: service.id, name }],

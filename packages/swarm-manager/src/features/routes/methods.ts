@@ -1,4 +1,4 @@
-import { createTurns } from "../../clock.ts";
+import { createTimeSlicer } from "../../clock.ts";
 import type { RouteReads } from "./api.ts";
 import type { ReadMethods } from "../../control/method.ts";
 
@@ -7,13 +7,13 @@ export const routeReads: ReadMethods<RouteReads> = {
     const services = [...view.listBy("service", "host", "*")];
     if (services.length === 0) return [];
     const { routeViews } = await import("./views.ts");
-    const { surveyServingNodes } = await import("./serving-nodes.ts");
-    const turns = clock && createTurns(clock);
-    const context = { view, nowMs: clock?.now() ?? Date.now(), pause: () => turns?.pause() };
+    const { scanServingNodes } = await import("./serving-nodes.ts");
+    const slicer = clock && createTimeSlicer(clock);
+    const context = { view, nowMs: clock?.now() ?? Date.now(), pause: () => slicer?.pause() };
     try {
-      return await routeViews(context, services, await surveyServingNodes(context));
+      return await routeViews(context, services, await scanServingNodes(context));
     } finally {
-      turns?.stop();
+      slicer?.stop();
     }
   },
 };

@@ -6,18 +6,18 @@ import {
   isWildcard,
   routePortsOf,
 } from "@waggle/swarm-state/internal";
-import { hostOf } from "../../addressing/host-of.ts";
+import { hostOf } from "../../addressing/host-port.ts";
 import { type ExplainContext, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { addCount } from "../../internal/maps.ts";
 import { NAMED_NODES_MAX } from "../../rules/limits.ts";
 import { routedHosts } from "../../rules/routes/sites.ts";
-import { counted, namedNode, nodeNames } from "../../rules/words.ts";
+import { pluralize, namedNode, nodeNames } from "../../rules/format.ts";
 
 type Scheme = keyof RoutePorts;
 
 /** A port that a node has not opened. */
-interface Closed {
+interface ClosedPort {
   readonly id: string;
   readonly port: number;
   readonly address: string;
@@ -36,9 +36,9 @@ export interface ServingNodes {
   isClosed(scheme: Scheme, port: number): boolean;
 }
 
-export async function surveyServingNodes({ view, pause }: ExplainContext): Promise<ServingNodes> {
+export async function scanServingNodes({ view, pause }: ExplainContext): Promise<ServingNodes> {
   const counts = { http: new Map<number, number>(), https: new Map<number, number>() };
-  const closed: Record<Scheme, Closed[]> = { http: [], https: [] };
+  const closed: Record<Scheme, ClosedPort[]> = { http: [], https: [] };
   const open = new Set<string>();
   const old: string[] = [];
   const limited: string[] = [];
@@ -96,10 +96,10 @@ function whyClosed(view: View, node: Node, port: number): string | undefined {
     : message;
 }
 
-function closedFindings(view: View, scheme: Scheme, closed: readonly Closed[]): Finding[] {
+function closedFindings(view: View, scheme: Scheme, closed: readonly ClosedPort[]): Finding[] {
   const ids = closed.map(({ id }) => id);
   if (ids.length === 0) return [];
-  const text = `The port for ${scheme.toUpperCase()} routes is not open on ${counted(ids.length, "node")} (${nodeNames(view, ids)}).`;
+  const text = `The port for ${scheme.toUpperCase()} routes is not open on ${pluralize(ids.length, "node")} (${nodeNames(view, ids)}).`;
   return [
     problem("port-not-open", text, {
       details: closed
@@ -116,7 +116,7 @@ function closedFindings(view: View, scheme: Scheme, closed: readonly Closed[]): 
 
 function oldFindings(view: View, ids: readonly string[]): Finding[] {
   if (ids.length === 0) return [];
-  const text = `Routes are not served on ${counted(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
+  const text = `Routes are not served on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
   return [
     problem("route-not-served", text, {
       details: [
@@ -132,7 +132,7 @@ function limitedFindings(view: View, ids: readonly string[]): Finding[] {
   if (ids.length === 0) return [];
   const hasProxies = clusterOf(view)?.spec.trustedProxies !== undefined;
   if (!hasProxies && ![...routedHosts(view)].some(isWildcard)) return [];
-  const text = `Trusted proxies and wildcards have no effect on ${counted(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
+  const text = `Trusted proxies and wildcards have no effect on ${pluralize(ids.length, "node")} of an earlier release (${nodeNames(view, ids)}).`;
   const related = ids.map((id) => namedNode(view, id));
   return [problem("route-not-served", text, { advice: ["Update these nodes."], related })];
 }

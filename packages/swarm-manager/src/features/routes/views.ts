@@ -4,11 +4,11 @@ import { type ExplainContext, info, problem } from "../../explain/context.ts";
 import type { Finding } from "../../explain/explanation.ts";
 import { OWN_CERTIFICATE_WARNING_MS } from "../../explain/limits.ts";
 import { type OwnCertificate, ownCertificateOf, routesOfHost } from "../../rules/routes/sites.ts";
-import { counted } from "../../rules/words.ts";
+import { pluralize } from "../../rules/format.ts";
 import { describeCertificate, timeText } from "../https/describe.ts";
 import type { RouteCertificate, RouteView } from "./api.ts";
 import { explainFailingRoutes } from "./failing.ts";
-import { type ServingNodes, surveyServingNodes } from "./serving-nodes.ts";
+import { type ServingNodes, scanServingNodes } from "./serving-nodes.ts";
 
 const STANDARD_PORTS = { http: 80, https: 443 };
 
@@ -60,7 +60,7 @@ export async function explainRoutes(
   const routed = services.filter((service) => routesOf(service).length > 0);
   if (routed.length === 0) return findings;
   findings.push(...(await explainFailingRoutes(context, routed)));
-  const nodes = await surveyServingNodes(context);
+  const nodes = await scanServingNodes(context);
   const views = await routeViews(context, routed, nodes);
   const hasTls = views.some(({ route }) => route.tls);
   return [...findings, ...nodes.findings(hasTls), ...views.map(findingOf)];
@@ -81,7 +81,7 @@ function findingOf({ route, service, url, readyTasks, certificate }: RouteView):
   const { name } = service.spec;
   const text =
     route.redirect === undefined
-      ? `${url} leads to port ${route.port} of ${name}, which has ${counted(readyTasks, "ready task")}.`
+      ? `${url} leads to port ${route.port} of ${name}, which has ${pluralize(readyTasks, "ready task")}.`
       : `${url} redirects to ${route.redirect}.`;
   const related = [{ kind: "service", id: service.id, name }] as const;
   return certificate?.problem === undefined

@@ -2,9 +2,9 @@ import type { View } from "@waggle/swarm-state";
 import { isScaledToZero, openRunOf } from "@waggle/swarm-state/internal";
 import { SHOWN_ERROR_CHARS_MAX } from "../../rules/limits.ts";
 import { endRun, skipTimes, startRun, withSchedule } from "../../rules/schedules/runs.ts";
-import type { Moment, ScheduledJob } from "../../rules/schedules/runs.ts";
-import { needsTimes, takeTimes } from "../../rules/schedules/times.ts";
-import type { NextTime, TakenTimes } from "../../rules/schedules/times.ts";
+import type { LeaderTime, ScheduledJob } from "../../rules/schedules/runs.ts";
+import { needsAdvance, advanceSchedule } from "../../rules/schedules/occurrences.ts";
+import type { NextTime, ScheduleAdvance } from "../../rules/schedules/occurrences.ts";
 import { outcomeOf } from "./outcome.ts";
 
 /**
@@ -14,15 +14,15 @@ import { outcomeOf } from "./outcome.ts";
 export function advanceJob(
   view: View,
   stored: ScheduledJob,
-  at: Moment,
+  at: LeaderTime,
   nextTime: NextTime | undefined,
 ): ScheduledJob {
   let job = settleRun(view, stored, at);
-  if (!needsTimes(job.schedule, at.systemMs)) return job;
-  let taken: TakenTimes;
+  if (!needsAdvance(job.schedule, at.systemMs)) return job;
+  let taken: ScheduleAdvance;
   try {
     if (nextTime === undefined) throw new Error("it does not support schedules");
-    taken = takeTimes(job.schedule, at.systemMs, nextTime);
+    taken = advanceSchedule(job.schedule, at.systemMs, nextTime);
   } catch (error) {
     // For example, a time zone that only another manager's Node.js knows.
     const problem = (error as Error).message.slice(0, SHOWN_ERROR_CHARS_MAX);
@@ -40,7 +40,7 @@ export function advanceJob(
 }
 
 /** Records the end of the current run, if its tasks have ended or it has timed out. */
-export function settleRun(view: View, job: ScheduledJob, at: Moment): ScheduledJob {
+export function settleRun(view: View, job: ScheduledJob, at: LeaderTime): ScheduledJob {
   const end = openRunOf(job) && outcomeOf(view, job, at.nowMs);
   return end === undefined ? job : endRun(job, at, end);
 }

@@ -2,7 +2,7 @@ import { type JobRun, STACK_LABEL, type View } from "@waggle/swarm-state";
 import { isScaledToZero, openRunOf } from "@waggle/swarm-state/internal";
 import { flag, jobRunSchema, record } from "@waggle/swarm-state/schema";
 import { requireOwner } from "../../rules/ownership.ts";
-import { createTurns } from "../../clock.ts";
+import { createTimeSlicer } from "../../clock.ts";
 import { precondition } from "../../errors.ts";
 import { byAge } from "../../planner/replicas.ts";
 import { requestId } from "../../requests.ts";
@@ -23,12 +23,12 @@ import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 export const jobReads: ReadMethods<JobReads> = {
   listJobs: async (view, _none, { store, clock }) => {
     const views: JobView[] = [];
-    const turns = clock && createTurns(clock);
+    const slicer = clock && createTimeSlicer(clock);
     for (const service of scheduledJobs(view)) {
-      await turns?.pause();
+      await slicer?.pause();
       views.push(jobView(store.view(), service));
     }
-    turns?.stop();
+    slicer?.stop();
     return views.sort((a, b) => (a.name < b.name ? -1 : 1));
   },
   listRuns: (view, id) => {

@@ -4,7 +4,7 @@ import { modeOf } from "../../planner/modes/mode-of.ts";
 import { groupReplicas, isInCurrentRun, isPresent, isResult } from "../../planner/replicas.ts";
 import { endedByItself } from "../../planner/restart-policy.ts";
 import { type RunEnd, type ScheduledJob, timeLimitOf } from "../../rules/schedules/runs.ts";
-import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/words.ts";
+import { durationText, errorText, namedNode, namedTask, stopText } from "../../rules/format.ts";
 
 /** The outcome of the job's current run, or `undefined` if it is still running. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {

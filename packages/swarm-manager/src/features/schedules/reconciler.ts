@@ -1,6 +1,6 @@
 import type { View } from "@waggle/swarm-state";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-predicates.ts";
 import { CLOCK_CHECK_MS } from "../../rules/schedules/limits.ts";
 import {
   isScheduledJob,
@@ -8,7 +8,7 @@ import {
   scheduledJobs,
   timeLimitOf,
 } from "../../rules/schedules/runs.ts";
-import { needsTimes } from "../../rules/schedules/times.ts";
+import { needsAdvance } from "../../rules/schedules/occurrences.ts";
 import { advanceJob } from "./advance.ts";
 import { JOBS_IN_FLIGHT_MAX } from "./limits.ts";
 
@@ -25,7 +25,7 @@ export function createScheduleReconciler({
   const dueMs = (job: ScheduledJob): number => {
     const { next, problem } = job.schedule;
     const systemMs = systemClock.now();
-    const startInMs = needsTimes(job.schedule, systemMs) ? 0 : (next?.atMs ?? 0) - systemMs;
+    const startInMs = needsAdvance(job.schedule, systemMs) ? 0 : (next?.atMs ?? 0) - systemMs;
     return Math.min(problem === undefined ? clock.now() + startInMs : Infinity, timeLimitOf(job));
   };
   return {

@@ -11,10 +11,10 @@ import { DEFAULT_INGRESS, findIngress } from "../../control/methods/network.ts";
 import { controlErrorOf, isControlError } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { durationText } from "../../rules/words.ts";
-import { transactionOf } from "../users/access/guard.ts";
-import { dataStep } from "./data-first.ts";
-import { beginDeployment, jobRunsOf, type Order } from "./deployments.ts";
+import { durationText } from "../../rules/format.ts";
+import { guardTransaction } from "../users/access/guard.ts";
+import { dataStep } from "./data-steps.ts";
+import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
 import { hasOtherImage, keepImages, type MixedRollback, switchImages } from "./kept-images.ts";
 import {
@@ -23,16 +23,16 @@ import {
   STEP_CHARACTERS_MAX,
   STEPS_PER_TRANSACTION_MAX,
 } from "./limits.ts";
-import { nextSteps, type NextSteps, type Step } from "./next-steps.ts";
-import { writeNetworkFor } from "./network-room.ts";
+import { nextSteps, type NextSteps, type DeploymentStep } from "./next-steps.ts";
+import { writeNetworkFor } from "./address-capacity.ts";
 import { usesIngress } from "../../rules/endpoints/allocate.ts";
-import { about } from "./proposal.ts";
+import { withErrorContext } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
-import type { Times } from "./verdict.ts";
-import { update, writeService, type Writing } from "./write-service.ts";
+import type { DeploymentTimes } from "./service-health.ts";
+import { update, writeService, type WriteContext } from "./write-service.ts";
 
-type End = Extract<Step, { type: "end" }>;
+type End = Extract<DeploymentStep, { type: "end" }>;
 
 /**
  * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns when to call it
@@ -49,7 +49,7 @@ export function advance(
     return tx.nowMs;
   }
   const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
-  const writing = { tx: transactionOf(tx, caller), rollout, newId };
+  const writing = { tx: guardTransaction(tx, caller), rollout, newId };
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
   const first = dataStep(writing, stack, times);
   if (first?.type === "wait") return first.untilMs;
@@ -66,14 +66,14 @@ export function advance(
   const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
   if (steps.length === 0) return wakeAtMs;
   let ending: End | undefined;
-  for (const step of portionOf(steps)) ending ??= attempt(writing, step);
+  for (const step of nextStepBatch(steps)) ending ??= attempt(writing, step);
   const advanced = { ...stack, progress: [...rollout.progress.values()] };
   tx.update(ending === undefined ? advanced : end({ ...writing, tx }, advanced, ending));
   return wakeAtMs;
 }
 
 /** As many steps as fit into one transaction. */
-function portionOf(steps: readonly Step[]): Step[] {
+function nextStepBatch(steps: readonly DeploymentStep[]): DeploymentStep[] {
   let writes = 0;
   let characters = 0;
   return steps.filter((step) => {
@@ -85,10 +85,10 @@ function portionOf(steps: readonly Step[]): Step[] {
 }
 
 /** Applies a step, and handles its rejection. The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
-function attempt(writing: Writing, step: Step): End | undefined {
+function attempt(writing: WriteContext, step: DeploymentStep): End | undefined {
   if (step.type === "end") return step;
   try {
-    take(writing, step);
+    applyStep(writing, step);
     return undefined;
   } catch (thrown) {
     const error = controlErrorOf(thrown);
@@ -106,14 +106,14 @@ function attempt(writing: Writing, step: Step): End | undefined {
   }
 }
 
-function subjectOf(step: Exclude<Step, End>): string {
+function subjectOf(step: Exclude<DeploymentStep, End>): string {
   if ("name" in step) return step.name;
   if (step.type === "create-network") return step.spec.name;
   return (step.type === "write" ? step.wanted : step.service).spec.name;
 }
 
 /** Applies one deployment step. @throws the errors of the control API. */
-export function take(writing: Writing, step: Exclude<Step, End>): void {
+export function applyStep(writing: WriteContext, step: Exclude<DeploymentStep, End>): void {
   const { tx, newId } = writing;
   const name = subjectOf(step);
   switch (step.type) {
@@ -144,18 +144,24 @@ export function take(writing: Writing, step: Exclude<Step, End>): void {
 }
 
 /** Creates the service's networks that do not exist: those of the revision, and the ingress network. */
-function createNetworks({ tx, rollout, newId }: Writing, wanted: StackService): void {
+function createNetworks({ tx, rollout, newId }: WriteContext, wanted: StackService): void {
   if (usesIngress(wanted.spec) && findIngress(tx) === undefined)
     writeNetworkFor(tx, newId(), DEFAULT_INGRESS, rollout.content);
   for (const { name } of wanted.networks) {
     if (tx.byName("network", name) !== undefined) continue;
     const spec = rollout.content.networks.find((network) => network.name === name);
     if (spec !== undefined)
-      about(`network ${name}`, () => writeNetworkFor(tx, newId(), spec, rollout.content));
+      withErrorContext(`network ${name}`, () =>
+        writeNetworkFor(tx, newId(), spec, rollout.content),
+      );
   }
 }
 
-function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceProgress>): void {
+function record(
+  { tx, rollout }: WriteContext,
+  name: string,
+  change: Partial<ServiceProgress>,
+): void {
   const before = rollout.progress.get(name);
   if (before === undefined) return;
   const begins = change.state !== undefined || (change.obstacle && before.obstacle === undefined);
@@ -166,7 +172,7 @@ function record({ tx, rollout }: Writing, name: string, change: Partial<ServiceP
 }
 
 /** Finishes a deployment. A failed deployment and its rollback are written together, so that no leader finds only the first. */
-function end(writing: Writing, stack: Stack, { failure, isFinal }: End): Stack {
+function end(writing: WriteContext, stack: Stack, { failure, isFinal }: End): Stack {
   const { tx, rollout } = writing;
   const state = failure === undefined ? "deployed" : "failed";
   const jobsRanIn = failure === undefined ? jobRunsOf(tx, stack) : undefined;
@@ -183,10 +189,10 @@ function end(writing: Writing, stack: Stack, { failure, isFinal }: End): Stack {
   return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
 }
 
-type Target = Pick<Order, "revisionId" | "source" | "rollbackTo" | "keptImages">;
+type Target = Pick<DeploymentIntent, "revisionId" | "source" | "rollbackTo" | "keptImages">;
 
 /** What the rollback after the failure of the stack's deployment restores. Undefined if none follows. */
-function rollbackAfter(writing: Writing, stack: Stack): Target | undefined {
+function rollbackAfter(writing: WriteContext, stack: Stack): Target | undefined {
   const { tx, rollout } = writing;
   if (rollout.isRollback) {
     const { source, rollbackTo } = stack.deployment;
@@ -201,7 +207,7 @@ function rollbackAfter(writing: Writing, stack: Stack): Target | undefined {
 }
 
 /** Stores the content of a partial rollback. It is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
-function writeMixed({ tx, newId }: Writing, { content, keptImages }: MixedRollback): Target {
+function writeMixed({ tx, newId }: WriteContext, { content, keptImages }: MixedRollback): Target {
   const revisionId = newId();
   tx.create<Revision>({ kind: "revision", id: revisionId, spec: content });
   const isRecorded = keptImages.length > 0 && understoodVersion(tx) >= KEPT_IMAGES_SINCE;
@@ -212,7 +218,7 @@ function writeMixed({ tx, newId }: Writing, { content, keptImages }: MixedRollba
  * Holds back the steps that change services while an earlier job runs. At the deadline, a deployment fails. A rollback
  * first restores the other services. Neither stops the job.
  */
-function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps {
+function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps): NextSteps {
   const jobs = awaitedJobs(rollout);
   const [job] = jobs;
   const hasFailed = next.steps.some((step) => step.type === "end" && step.failure !== undefined);
@@ -236,11 +242,15 @@ function holdForJobs(rollout: Rollout, times: Times, next: NextSteps): NextSteps
 }
 
 /** When the deployment began to wait for a job. A schedule can start a run in the middle of a deployment. Further runs do not move the deadline. */
-function waitsSinceMs({ progress }: Rollout, { jobStatus }: Service, { beganAtMs }: Times): number {
+function waitsSinceMs(
+  { progress }: Rollout,
+  { jobStatus }: Service,
+  { beganAtMs }: DeploymentTimes,
+): number {
   const lastStepAtMs = Math.max(...Array.from(progress.values(), ({ sinceMs }) => sinceMs));
   return Math.max(beganAtMs, Math.min(jobStatus?.startedAtMs ?? 0, lastStepAtMs));
 }
 
-function stopsOneOf(jobs: readonly Service[], step: Step): boolean {
+function stopsOneOf(jobs: readonly Service[], step: DeploymentStep): boolean {
   return step.type === "remove" && jobs.some(({ id }) => id === step.service.id);
 }

@@ -7,7 +7,7 @@ import type {
   StackService,
 } from "@waggle/swarm-state";
 import type { Explanation } from "../../explain/explanation.ts";
-import type { NamedObject } from "../../rules/words.ts";
+import type { NamedObject } from "../../rules/format.ts";
 
 /** The desired state of a stack. Networks, secrets and configs that it names but does not list must exist. */
 export interface StackSpec {

@@ -6,19 +6,19 @@ import { withFork } from "../../explain/fork.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { contentOf, deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest } from "./api.ts";
-import { type Located, locateData } from "./data/locate.ts";
+import { type LocatedData, locateData } from "./data/locate.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
 import type { RollbackData } from "./data/rollback-data.ts";
-import { rollbackDataOf } from "./data/rollback-points.ts";
+import { chooseRollbackData } from "./data/rollback-points.ts";
 import { beginRestoringData } from "./data/rollback-steps.ts";
 import { beginDeployment, recordsSource } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
 import { type Proposal, propose, runningContent } from "./proposal.ts";
-import { rehearse } from "./rehearse.ts";
+import { simulateDeployment } from "./dry-run.ts";
 import { Rollout } from "./rollout.ts";
-import { awaitedDeployment, notItsTurn } from "./turns.ts";
+import { awaitedDeployment, deploymentInProgress } from "./deployment-order.ts";
 
 /**
  * Starts a deployment. Checks the whole request on a fork. Then writes each secret and config, since one can nearly fill a transaction, and
@@ -44,9 +44,9 @@ export async function deployStack(
     const awaited = awaitedDeployment(view, request, proposal.content);
     if (awaited !== undefined) {
       requireVersion(name, awaited.number, request.version);
-      throw notItsTurn(name, awaited);
+      throw deploymentInProgress(name, awaited);
     }
-    const changes = await rehearse(work, name, proposal);
+    const changes = await simulateDeployment(work, name, proposal);
     const addsPath = request.newPaths?.some((path) => latest?.newPaths?.includes(path) !== true);
     const hasWork =
       changes.length > 0 ||
@@ -60,7 +60,7 @@ export async function deployStack(
   const version = latest?.number ?? 0;
   requireVersion(name, version, request.version);
   const { pins } = await locateData(context, store.view(), proposal.content);
-  const data = await rollbackDataOf(context, store.view(), request, proposal);
+  const data = await chooseRollbackData(context, store.view(), request, proposal);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   const written = await store.update((tx) => {
     const present = findStack(tx, name)?.deployment.number ?? 0;
@@ -92,7 +92,7 @@ function writeDeployment(
     restores,
     pins,
     data,
-  }: Proposal & Pick<Located, "pins"> & { readonly data: RollbackData | undefined },
+  }: Proposal & Pick<LocatedData, "pins"> & { readonly data: RollbackData | undefined },
 ): Deployment {
   const author = caller?.name ?? request.author ?? "";
   const { name, onFailure = "rollback", timeoutMs = DEPLOYMENT_TIMEOUT_MS } = request;

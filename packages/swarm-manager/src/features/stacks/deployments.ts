@@ -6,10 +6,10 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, SOURCES_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { runsAtOnce } from "../../control/methods/service.ts";
+import { runsImmediately } from "../../control/methods/service.ts";
 import { isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";
-import { firstProgress } from "./first-progress.ts";
+import { firstProgress } from "./initial-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { Rollout } from "./rollout.ts";
@@ -17,7 +17,7 @@ import { Rollout } from "./rollout.ts";
 const FORCE_STATE_VERSION = 10;
 
 /** The parameters of a new deployment, set by the user or by an automatic rollback. */
-export type Order = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
+export type DeploymentIntent = Omit<Deployment, "number" | "createdAtMs" | "state" | "failure">;
 
 /** Whether all managers can store the source of a deployment. */
 export function recordsSource(view: View): boolean {
@@ -28,7 +28,7 @@ export function recordsSource(view: View): boolean {
 export function beginDeployment(
   tx: Transaction,
   { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
-  order: Order,
+  order: DeploymentIntent,
 ): Pick<Stack, "deployment" | "history" | "progress"> {
   const number = (before.at(-1)?.number ?? 0) + 1;
   const deployment: Deployment = { ...order, number, createdAtMs: tx.nowMs, state: "deploying" };
@@ -62,7 +62,7 @@ export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefin
   const { rollbackTo } = stack.deployment;
   if (rollbackTo !== undefined) return all.find(({ number }) => number === rollbackTo)?.jobsRanIn;
   const numbers = contentOf(view, stack.deployment).services.flatMap(({ spec }) => {
-    const job = runsAtOnce(spec) ? view.byName("service", spec.name)?.jobStatus : undefined;
+    const job = runsImmediately(spec) ? view.byName("service", spec.name)?.jobStatus : undefined;
     return (job && all.findLast(({ createdAtMs }) => createdAtMs <= job.startedAtMs)?.number) ?? [];
   });
   return numbers.length === 0 ? undefined : [...new Set(numbers)];

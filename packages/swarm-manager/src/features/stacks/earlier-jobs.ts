@@ -2,7 +2,7 @@
 import { hasEnded, type Service, type Task, type Transaction } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { isControlError, precondition } from "../../errors.ts";
-import { isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../planner/task-predicates.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
@@ -78,11 +78,11 @@ function endsItsRun({ services }: Rollout, { spec }: Service): boolean {
 function isUnderWay(rollout: Rollout, job: Service): boolean {
   const tasks = [...rollout.view.tasksOfService(job.id)];
   if (tasks.some(mayBeRunning)) return true;
-  const survey = rollout.survey(job.spec.name);
-  if (survey === undefined || survey.completed >= survey.wanted) return false;
+  const summary = rollout.taskSummary(job.spec.name);
+  if (summary === undefined || summary.completed >= summary.wanted) return false;
   if (tasks.some(isLost)) return true;
   // A job with many replicas is also under way between two of them, unless it is stuck.
-  const { completed, unplaced, failures, lost } = survey;
+  const { completed, unplaced, failures, lost } = summary;
   return completed > 0 && unplaced.length + failures.length + lost.length === 0;
 }
 
@@ -104,10 +104,10 @@ function isLost(task: Task): boolean {
 }
 
 function mustBeCancelled(rollout: Rollout, job: Service, nowMs: number): boolean {
-  const survey = rollout.survey(job.spec.name);
-  if (job.schedule !== undefined || survey === undefined) return false;
+  const summary = rollout.taskSummary(job.spec.name);
+  if (job.schedule !== undefined || summary === undefined) return false;
   if (!rollout.isForced && isUnderWay(rollout, job)) return givenUpAtMs(rollout, job) <= nowMs;
-  const { wanted, completed, running, starting, waiting, lost, lastAttempt } = survey;
+  const { wanted, completed, running, starting, waiting, lost, lastAttempt } = summary;
   const hasTasks = running.length + starting.length + waiting.length > 0;
   const isOpen = hasTasks || (completed + lost.length < wanted && lastAttempt === undefined);
   if (!rollout.isRollback) return isOpen && isReplaced(rollout, job);

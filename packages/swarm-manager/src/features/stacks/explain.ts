@@ -10,7 +10,7 @@ import { explainSchedule } from "../../explain/schedule.ts";
 import { standbysOfServices } from "../../explain/standby.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
 import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
-import { counted, namedTask } from "../../rules/words.ts";
+import { pluralize, namedTask } from "../../rules/format.ts";
 import { explainRoutes } from "../routes/views.ts";
 import type { StackServiceStatus } from "./api.ts";
 import { stackView } from "./status.ts";
@@ -34,7 +34,7 @@ export async function explainStack(
     for (const finding of explainSchedule(view, job))
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
   const good = services.filter(({ state, failedRun }) => state === "ready" && !failedRun);
-  const ready = `${good.length} of ${counted(services.length, "service")}`;
+  const ready = `${good.length} of ${pluralize(services.length, "service")}`;
   return {
     id,
     name,

@@ -9,17 +9,17 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { wildcardOf } from "@waggle/swarm-state/internal";
-import { type HeldRoute, routesOfHost } from "../../rules/routes/sites.ts";
+import { type OwnedRoute, routesOfHost } from "../../rules/routes/sites.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
-import { portTexts, routeName } from "./differences.ts";
-import { maySucceed, type Views } from "./successors.ts";
+import { portTexts, routeName } from "./spec-diff.ts";
+import { mayBeSuccessor, type BeforeAndAfter } from "./successors.ts";
 
 const LOOPBACK = new BlockList();
 LOOPBACK.addSubnet("127.0.0.0", 8);
 LOOPBACK.addAddress("::1", "ipv6");
 
 /** Names each address that loses its password, its TLS, or its bind to loopback. */
-export function exposureWarnings(views: Views, stack: string): string[] {
+export function exposureWarnings(views: BeforeAndAfter, stack: string): string[] {
   const [old, next] = [deployedServices(views.before, stack), deployedServices(views.after, stack)];
   const [before, after] = [heldRoutes(old), heldRoutes(next)];
   const hosts = new Set([...before, ...after].map(({ route }) => route.host));
@@ -30,7 +30,7 @@ export function exposureWarnings(views: Views, stack: string): string[] {
   ].map((text) => `Warning: ${text}`);
 }
 
-function heldRoutes(services: readonly Service[]): HeldRoute[] {
+function heldRoutes(services: readonly Service[]): OwnedRoute[] {
   return services.flatMap((service) => routesOf(service).map((route) => ({ service, route })));
 }
 
@@ -50,7 +50,7 @@ function isOpen(route: Route): boolean {
   return route.password === undefined && route.redirect === undefined;
 }
 
-function hostLosses({ before, after }: Views, host: string): string[] {
+function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
   const [old, next] = [siteOf(before, host), siteOf(after, host)];
   const losses: string[] = [];
   if (old.some(({ tls }) => tls) && next.some(({ tls }) => !tls))
@@ -68,14 +68,16 @@ function hostLosses({ before, after }: Views, host: string): string[] {
 
 /** Finds the protection lost by routes that lead to the same tasks under another host name or path. */
 function movedRouteLosses(
-  views: Views,
-  before: readonly HeldRoute[],
-  after: readonly HeldRoute[],
+  views: BeforeAndAfter,
+  before: readonly OwnedRoute[],
+  after: readonly OwnedRoute[],
 ): string[] {
   const added = without(after, before).filter(({ route }) => isOpen(route) || !route.tls);
   return without(before, after).flatMap(({ route: old, service }) => {
     const successors = added
-      .filter((next) => next.route.port === old.port && maySucceed(views, service, next.service))
+      .filter(
+        (next) => next.route.port === old.port && mayBeSuccessor(views, service, next.service),
+      )
       .map(({ route }) => route)
       .filter(({ host, path }) => host === old.host || path === old.path);
     const open = old.password === undefined ? undefined : successors.find(isOpen);
@@ -91,13 +93,13 @@ function movedRouteLosses(
 }
 
 /** Returns `all` without `others`, and without redirects. */
-function without(all: readonly HeldRoute[], others: readonly HeldRoute[]): HeldRoute[] {
-  const serves = ({ route }: HeldRoute): boolean => route.redirect === undefined;
+function without(all: readonly OwnedRoute[], others: readonly OwnedRoute[]): OwnedRoute[] {
+  const serves = ({ route }: OwnedRoute): boolean => route.redirect === undefined;
   const names = new Set(others.filter(serves).map(({ route }) => routeName(route)));
   return all.filter(serves).filter(({ route }) => !names.has(routeName(route)));
 }
 
-function portLosses(views: Views, old: Service, services: readonly Service[]): string[] {
+function portLosses(views: BeforeAndAfter, old: Service, services: readonly Service[]): string[] {
   const local = portsOf(old).filter(isLocal);
   if (local.length === 0) return [];
   const outer = ({ publishedPort, protocol }: PortConfig) => `${publishedPort}/${protocol}`;
@@ -106,7 +108,7 @@ function portLosses(views: Views, old: Service, services: readonly Service[]): s
   const targets = new Set(local.map(inner));
   return services.flatMap((next) => {
     const { name, task } = next.spec;
-    const isSuccessor = maySucceed(views, old, next);
+    const isSuccessor = mayBeSuccessor(views, old, next);
     if (isSuccessor && task.container.engineNetwork === "host" && portsOf(next).length === 0)
       return `${name} moves to the host's network, so it loses the bind to loopback of ${portTexts(local).join(", ")}. Other machines may be able to connect.`;
     const earlier = portsOf(isSuccessor ? old : views.before.byName("service", name));

@@ -1,6 +1,6 @@
 // Describes the change of any field of a spec, so that a new field needs no code here.
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { bytesText } from "../../rules/words.ts";
+import { bytesText } from "../../rules/format.ts";
 
 /** Names for users where that of the field would be unclear. */
 const WORDS: Readonly<Record<string, string>> = {

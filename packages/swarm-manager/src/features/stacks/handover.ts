@@ -1,7 +1,7 @@
 import { type Service, type ServiceSpec, STACK_LABEL, type TaskSpec } from "@waggle/swarm-state";
 import { isOneOff } from "@waggle/swarm-state/internal";
 import { isJob } from "../../control/methods/service.ts";
-import { mayStillRun } from "../../planner/task-facts.ts";
+import { mayStillRun } from "../../planner/task-predicates.ts";
 import { deployedServices } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 

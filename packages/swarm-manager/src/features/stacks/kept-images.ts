@@ -3,7 +3,7 @@
 // rollback gives it the other image.
 import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
 import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
-import { firstFew } from "../../rules/words.ts";
+import { firstFew } from "../../rules/format.ts";
 import { changesImageOnData } from "./data/shared-data.ts";
 import { isUnderWay, ranWell } from "./last-run.ts";
 import { NAMED_VALUES_MAX, STACK_TEXT_MAX } from "./limits.ts";
@@ -98,7 +98,7 @@ function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | u
 
 /** Whether the service has actually tried its image. A service that only waits for its node would not run on another image either. */
 function hasTriedImage(rollout: Rollout, name: string): boolean {
-  const { failures = [], starting = [] } = rollout.survey(name) ?? {};
+  const { failures = [], starting = [] } = rollout.taskSummary(name) ?? {};
   return failures.length + starting.length > 0;
 }
 

@@ -26,7 +26,7 @@ export const UNHEALTHY_UPDATE_MS_MAX = 30_000;
 export const UNPLACED_MS_MAX = 20_000;
 
 /** Time for the scheduler to place a task that has waited longer, after what it waited for has changed. */
-export const SCHEDULER_TURN_MS = 3_000;
+export const SCHEDULING_GRACE_MS = 3_000;
 
 /** Tasks that are removed in the same transaction as their cancelled jobs. */
 export const JOB_TASKS_CANCELLED_MAX = 20;
@@ -56,16 +56,16 @@ export const RECONCILE_SPACING_MS: Readonly<Record<"min" | "max", number>> = {
 };
 
 /** That delay is this many times as long as the last pass took, so a large stack cannot occupy the leader. */
-export const RECONCILE_REST_FACTOR = 4;
+export const RECONCILE_IDLE_FACTOR = 4;
 
 /** Time for the leader to accept a deployment. It may first ask nodes where the data is. */
-export const DEPLOY_ANSWER_MS = 20_000;
+export const DEPLOY_REQUEST_TIMEOUT_MS = 20_000;
 
 /** How long a request waits for the removal of a stack whose services stop one after the other. The removal continues after that. */
 export const REMOVAL_WAIT_MS = 600_000;
 
 /** A new network has this many times the addresses that its stack needs: an update can double the tasks, and stacks grow. */
-export const NETWORK_ROOM_FACTOR = 3;
+export const ADDRESS_HEADROOM_FACTOR = 3;
 
 /** A deployment waits this long for its recovery point while the standby has a problem. That is enough for two attempts. */
 export const POINT_PROBLEM_MS_MAX = 45_000;

@@ -13,7 +13,7 @@ import {
   type Schema,
   text,
 } from "@waggle/swarm-state/schema";
-import { nextTurn } from "../../clock.ts";
+import { yieldToEventLoop } from "../../clock.ts";
 import { DURATION_MS_MAX } from "../../control/limits.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { withFailingWork } from "../../explain/failing-work.ts";
@@ -24,7 +24,7 @@ import { deploymentsOf, requireStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackReads, StackSpec, StackView, StackWrites } from "./api.ts";
 import { deployStack } from "./deploy.ts";
 import {
-  DEPLOY_ANSWER_MS,
+  DEPLOY_REQUEST_TIMEOUT_MS,
   REMOVAL_WAIT_MS,
   STACK_OBJECTS_MAX,
   STACK_SERVICES_MAX,
@@ -69,7 +69,7 @@ export const stackReads: ReadMethods<StackReads> = {
   listStacks: async (view, _none, { store, clock }) => {
     const views: StackView[] = [];
     for (const { id } of [...view.list("stack")]) {
-      if (views.length > 0 && clock !== undefined) await nextTurn(clock);
+      if (views.length > 0 && clock !== undefined) await yieldToEventLoop(clock);
       const stack = store.view().get("stack", id);
       if (stack !== undefined) views.push(stackView(store.view(), stack));
     }
@@ -97,7 +97,7 @@ export const stackWrites: WriteMethods<StackWrites> = {
   deployStack: {
     request: deployRequest,
     answer: deploymentSchema,
-    timeoutMs: DEPLOY_ANSWER_MS,
+    timeoutMs: DEPLOY_REQUEST_TIMEOUT_MS,
     run: (context, request) => {
       checkParameters(deployRequest, "request", request);
       return deployStack(context, request);
@@ -105,7 +105,7 @@ export const stackWrites: WriteMethods<StackWrites> = {
   },
   removeStack: {
     request: record<{ readonly name: string }>({ name: shortText }),
-    timeoutMs: REMOVAL_WAIT_MS + DEPLOY_ANSWER_MS,
+    timeoutMs: REMOVAL_WAIT_MS + DEPLOY_REQUEST_TIMEOUT_MS,
     run: (context, { name }) => {
       requireStackAccess(context.caller, name);
       return removeStack(context, name);

@@ -6,17 +6,17 @@ import type {
   StackService,
   Task,
 } from "@waggle/swarm-state";
-import { runsAtOnce } from "../../control/methods/service.ts";
+import { runsImmediately } from "../../control/methods/service.ts";
 import type { Member } from "../../planner/clusters/members.ts";
-import { durationText } from "../../rules/words.ts";
-import { awaitedMember, isSpared } from "./cluster-turns.ts";
+import { durationText } from "../../rules/format.ts";
+import { awaitedMember, isSpared } from "./cluster-rollout.ts";
 import { Handover, surplusServices } from "./handover.ts";
-import { patienceOf } from "./patience.ts";
+import { failureGracePeriodOf } from "./failure-grace-period.ts";
 import type { Rollout } from "./rollout.ts";
-import { judge, type Times } from "./verdict.ts";
+import { assessService, type DeploymentTimes } from "./service-health.ts";
 
 /** One thing that a deployment can do now. */
-export type Step =
+export type DeploymentStep =
   | { readonly type: "create-network"; readonly spec: NetworkSpec }
   | { readonly type: "write"; readonly wanted: StackService }
   | { readonly type: "resume"; readonly service: Service }
@@ -32,7 +32,7 @@ export type Step =
 
 /** The next steps of a deployment, and when to reevaluate them if the state does not change. */
 export interface NextSteps {
-  readonly steps: readonly Step[];
+  readonly steps: readonly DeploymentStep[];
   readonly wakeAtMs: number;
 }
 
@@ -45,7 +45,11 @@ const WAIT = now([]);
  * Computes a deployment's next steps. Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
  * services that the revision lacks are removed. It reads only the state, so any leader can continue.
  */
-export function nextSteps(rollout: Rollout, times: Times, hasOtherImage: HasOtherImage): NextSteps {
+export function nextSteps(
+  rollout: Rollout,
+  times: DeploymentTimes,
+  hasOtherImage: HasOtherImage,
+): NextSteps {
   const { view, content, progress } = rollout;
   const entries = [...progress.values()];
   const removed = entries.find(({ serviceId }) => serviceId && !view.get("service", serviceId));
@@ -58,11 +62,11 @@ export function nextSteps(rollout: Rollout, times: Times, hasOtherImage: HasOthe
   if (failed !== undefined && !rollout.isRollback)
     return now([{ type: "end", failure: failed.failure }]);
   // The services that need a database would fail too, and keep it down for that long.
-  const mendable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
-  if (mendable !== undefined) return now([{ type: "end", failure: mendable.failure }]);
+  const recoverable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
+  if (recoverable !== undefined) return now([{ type: "end", failure: recoverable.failure }]);
   const networks = content.networks
     .filter(({ name }) => !view.byName("network", name))
-    .map((spec): Step => ({ type: "create-network", spec }));
+    .map((spec): DeploymentStep => ({ type: "create-network", spec }));
   // A rollback creates each network with its first service, so that a refused one delays no other.
   if (networks.length > 0 && !rollout.isRollback) return now(networks);
   const open = entries.filter(({ state }) => state === "waiting" || state === "updating");
@@ -87,7 +91,7 @@ export function nextSteps(rollout: Rollout, times: Times, hasOtherImage: HasOthe
 
 function stepsOfWaiting(
   rollout: Rollout,
-  times: Times,
+  times: DeploymentTimes,
   progress: ServiceProgress,
   handover: Handover,
 ): NextSteps {
@@ -95,7 +99,7 @@ function stepsOfWaiting(
   if (wanted === undefined) return WAIT;
   const { name, obstacle, retryAtMs = 0, sinceMs } = progress;
   const mustWait = rollout.awaitedBy(wanted) !== undefined;
-  if (rollout.isRollback && runsAtOnce(wanted.spec)) {
+  if (rollout.isRollback && runsImmediately(wanted.spec)) {
     // A service may depend on its restarting database only through this job.
     return mustWait && rollout.restoresData ? WAIT : record(name, { state: "ready" });
   }
@@ -117,7 +121,7 @@ function stepsOfWaiting(
 
 function waitForMember(
   { progress }: Rollout,
-  { nowMs, timeoutMs, graceUntilMs }: Times,
+  { nowMs, timeoutMs, graceUntilMs }: DeploymentTimes,
   name: string,
   member: Member,
 ): NextSteps {
@@ -133,20 +137,28 @@ function waitForMember(
 
 function watch(
   rollout: Rollout,
-  times: Times,
+  times: DeploymentTimes,
   progress: ServiceProgress,
   hasOtherImage: HasOtherImage,
 ): NextSteps {
   const { view } = rollout;
   const { name } = progress;
   const service = view.byName("service", name);
-  const survey = rollout.survey(name);
-  if (service === undefined || survey === undefined) return WAIT;
+  const summary = rollout.taskSummary(name);
+  if (service === undefined || summary === undefined) return WAIT;
   if (isSpared(rollout, name)) return record(name, { state: "ready" });
-  const { ms: patienceMs } = patienceOf(rollout, name, times.timeoutMs);
+  const { ms: failureGraceMs } = failureGracePeriodOf(rollout, name, times.timeoutMs);
   // After a first start, and after most rollbacks, there is nothing to return to.
   const isUpdate = rollout.isRollback ? hasOtherImage(name) : !rollout.isFirstStart(name);
-  const verdict = judge({ ...times, view, service, survey, progress, patienceMs, isUpdate });
+  const verdict = assessService({
+    ...times,
+    view,
+    service,
+    summary,
+    progress,
+    failureGraceMs,
+    isUpdate,
+  });
   if (verdict.type === "ready") return record(name, { state: "ready" });
   if (verdict.type === "resume") return now([{ type: "resume", service }]);
   if (verdict.type === "replace") return now([{ ...verdict, name }]);
@@ -155,7 +167,9 @@ function watch(
     return record(name, { state: "failed", failure: { service: name, message, taskId } });
   }
   const failingSinceMs =
-    patienceMs === Infinity ? survey.failures.at(-1)?.status.appliedAtMs : verdict.failingSinceMs;
+    failureGraceMs === Infinity
+      ? summary.failures.at(-1)?.status.appliedAtMs
+      : verdict.failingSinceMs;
   const { steps } =
     failingSinceMs === progress.failingSinceMs ? WAIT : record(name, { failingSinceMs });
   return { steps, wakeAtMs: verdict.untilMs };
@@ -169,6 +183,6 @@ function remove(services: readonly Service[]): NextSteps {
   return now(services.map((service) => ({ type: "remove", service })));
 }
 
-function now(steps: readonly Step[]): NextSteps {
+function now(steps: readonly DeploymentStep[]): NextSteps {
   return { steps, wakeAtMs: Infinity };
 }

@@ -1,5 +1,5 @@
 import { routesOf, type Service, type Task, type View } from "@waggle/swarm-state";
-import { hostPortsOf } from "../../planner/task-facts.ts";
+import { hostPortsOf } from "../../planner/task-predicates.ts";
 import { updateConfigOf } from "../../planner/updater/update-progress.ts";
 import { mustStopFirst } from "../../planner/volumes/own-data.ts";
 import { holdMsOf, isWanted } from "../../rules/routes/hold.ts";

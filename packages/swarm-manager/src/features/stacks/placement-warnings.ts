@@ -8,7 +8,7 @@ import {
   type ServiceCluster,
 } from "../../planner/clusters/recognise.ts";
 import { CLUSTER_MEMBERS_MAX } from "../../planner/limits.ts";
-import { durationText, nodeArgument, nodeNames } from "../../rules/words.ts";
+import { durationText, nodeArgument, nodeNames } from "../../rules/format.ts";
 import type { StackChange } from "./api.ts";
 
 /** What endangers the clusters of a revision during its deployment, and after it. */
@@ -46,11 +46,18 @@ export function clusterWarnings(
     warnings.push(
       `\`x-cluster\` has no effect on ${stray.name}. A cluster has 2 to ${CLUSTER_MEMBERS_MAX} replicas, and no jobs or global services.`,
     );
-  return [...warnings, ...(changes.length > 0 ? doubts(before, content, clusters) : [])];
+  return [
+    ...warnings,
+    ...(changes.length > 0 ? possibleClusterWarnings(before, content, clusters) : []),
+  ];
 }
 
 /** The services that may be members of a cluster, and are not treated as such. */
-function doubts(view: View, content: RevisionSpec, clusters: readonly ServiceCluster[]): string[] {
+function possibleClusterWarnings(
+  view: View,
+  content: RevisionSpec,
+  clusters: readonly ServiceCluster[],
+): string[] {
   const members = new Set(clusters.flatMap(({ services }) => services));
   const advice =
     "Give all members the same `x-cluster: NAME`, and other services `x-cluster: false`.";

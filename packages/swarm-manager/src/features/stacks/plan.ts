@@ -11,11 +11,11 @@ import { serviceWarnings } from "../../control/methods/service-warnings.ts";
 import type { ExplainContext } from "../../explain/context.ts";
 import type { ForkWork } from "../../explain/fork.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
-import { explainMisfits, explainNoTask } from "../../explain/preview-change.ts";
+import { explainUnschedulable, explainNoTask } from "../../explain/preview-change.ts";
 import { Simulation } from "../../explain/simulation.ts";
 import { wouldLeaveData } from "../../explain/volumes.ts";
 import { clustersIn } from "../../planner/clusters/lookup.ts";
-import { isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { isLive, wasAssigned } from "../../planner/task-predicates.ts";
 import { formerUsersOf } from "../../planner/volumes/filters.ts";
 import { pointNameOf } from "../../rules/deployment-points.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
@@ -24,14 +24,14 @@ import { findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackChange, StackPlan } from "./api.ts";
 import { interruptionWarnings, unreachableTaskWarnings } from "./data/abandoned-writers.ts";
 import { describeData, leftVolumeWarnings } from "./data/describe.ts";
-import { unmountedVolumeWarnings } from "./data/left-volumes.ts";
+import { unmountedVolumeWarnings } from "./data/unmounted-volumes.ts";
 import { locateData } from "./data/locate.ts";
 import { findNewPaths } from "./data/new-paths.ts";
 import { pinAhead } from "./data/pin-ahead.ts";
-import { placesOf } from "./data/places.ts";
-import { neededPoint } from "./data/point-first.ts";
+import { dataLocationsOf } from "./data/data-locations.ts";
+import { neededPoint } from "./data/pre-deploy-point.ts";
 import { rollbackDataWarnings } from "./data/rollback-data.ts";
-import { rollbackDataOf } from "./data/rollback-points.ts";
+import { chooseRollbackData } from "./data/rollback-points.ts";
 import { recordsSource } from "./deployments.ts";
 import { earlierImageWarnings } from "./earlier-images.ts";
 import { jobWarnings, requireNoAwaitedJob } from "./earlier-jobs.ts";
@@ -40,9 +40,9 @@ import { exposureWarnings } from "./exposure.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
 import { type Proposal, propose } from "./proposal.ts";
-import { plannedRollout, rehearse } from "./rehearse.ts";
-import type { Views } from "./successors.ts";
-import { awaitedDeployment } from "./turns.ts";
+import { plannedRollout, simulateDeployment } from "./dry-run.ts";
+import type { BeforeAndAfter } from "./successors.ts";
+import { awaitedDeployment } from "./deployment-order.ts";
 
 type PlanWork = ForkWork & { readonly stored: () => View };
 
@@ -56,12 +56,12 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
   const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
   const mustWait = waitsFor !== undefined;
-  const warnings = new Set(warningsBeforeRehearsal(work, request, proposal, mustWait));
+  const warnings = new Set(warningsBeforeDryRun(work, request, proposal, mustWait));
   const point = plannedPoint(work, request, proposal);
   const data = await plannedData(work, request, proposal);
   const simulation = new Simulation(work);
   await simulation.prepare();
-  const changes = await rehearse(work, request.name, proposal);
+  const changes = await simulateDeployment(work, request.name, proposal);
   // After the dry run, which refuses paths that the user may not mount.
   const [located, newPaths] = await Promise.all([
     locateData(work, work.stored(), proposal.content),
@@ -76,7 +76,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
     .flatMap(({ name }) => view.byName("service", name) ?? []);
   startTrialRuns(work, written);
   // Tasks that still stop with the data only delay the new ones.
-  for (const { name } of placesOf(view, proposal.content))
+  for (const { name } of dataLocationsOf(view, proposal.content))
     for (const task of formerUsersOf(view, name)) simulation.include(task);
   await simulation.run();
   const views = { before: work.stored(), after: view };
@@ -88,7 +88,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   for (const text of [...located.warnings, ...section.warnings, ...left]) warnings.add(text);
   for (const text of unmountedVolumeWarnings(views, request, section.data)) warnings.add(text);
   for (const text of exposureWarnings(views, request.name)) warnings.add(text);
-  for (const text of warningsAfterRehearsal(views, proposal, changes)) warnings.add(text);
+  for (const text of warningsAfterDryRun(views, proposal, changes)) warnings.add(text);
   if (latest?.state === "deploying" && changes.length > 0)
     warnings.add(
       `Revision ${latest.number} is still being deployed, and would ${mustWait ? "end first" : "be replaced"}.`,
@@ -120,7 +120,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
 }
 
 /** Warnings that need the state before the deployment. */
-function warningsBeforeRehearsal(
+function warningsBeforeDryRun(
   work: ForkWork,
   request: DeployRequest,
   proposal: Proposal,
@@ -139,8 +139,8 @@ function warningsBeforeRehearsal(
   ];
 }
 
-function warningsAfterRehearsal(
-  views: Views,
+function warningsAfterDryRun(
+  views: BeforeAndAfter,
   { content }: Proposal,
   changes: readonly StackChange[],
 ): string[] {
@@ -160,7 +160,7 @@ function plannedPoint(work: ForkWork, request: DeployRequest, proposal: Proposal
 }
 
 async function plannedData(work: PlanWork, request: DeployRequest, proposal: Proposal) {
-  const data = await rollbackDataOf(work, work.stored(), request, proposal);
+  const data = await chooseRollbackData(work, work.stored(), request, proposal);
   if (data !== undefined)
     requireNoAwaitedJob(plannedRollout(work, request, proposal), work.time.nowMs);
   return data;
@@ -221,7 +221,7 @@ async function warningsOf(
   );
   const findings = [
     ...(await explainNoTask(context, service)),
-    ...(await explainMisfits(context, pending)),
+    ...(await explainUnschedulable(context, pending)),
     ...(await wouldLeaveData(context, started)),
   ];
   return [

@@ -23,7 +23,7 @@ import { checkParameters, readParameters } from "../../requests.ts";
 import { routeSpecsOf, validateRoutesFit } from "../../rules/endpoints/routes.ts";
 import { isRestricted, requireStackAccess } from "../../rules/ownership.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
-import { validateTimes } from "../../rules/schedules/times.ts";
+import { validateTimes } from "../../rules/schedules/occurrences.ts";
 import {
   contentOf,
   deployedServices,
@@ -55,7 +55,7 @@ export async function propose(context: ForkWork, request: DeployRequest): Promis
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
   requireStackAccess(context.caller, name);
-  about(`stack ${name}`, () => validateName(name));
+  withErrorContext(`stack ${name}`, () => validateName(name));
   if (request.points !== undefined && request.withData !== true) {
     throw invalid("--point needs --with-data. Nothing changed.");
   }
@@ -75,7 +75,7 @@ export async function propose(context: ForkWork, request: DeployRequest): Promis
 }
 
 /** Runs `run`, and adds the affected part of the stack to its errors. */
-export function about<T>(subject: string, run: () => T): T {
+export function withErrorContext<T>(subject: string, run: () => T): T {
   try {
     return run();
   } catch (thrown) {
@@ -95,7 +95,8 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
     checkParameters(jobsSchema, `${path}.preStart`, service.preStart);
   }
   const ordered = withReadPaths(servicesInOrder(spec));
-  for (const { spec: each } of ordered) about(`service ${each.name}`, () => routeSpecsOf(each));
+  for (const { spec: each } of ordered)
+    withErrorContext(`service ${each.name}`, () => routeSpecsOf(each));
   validateRoutesFit(ordered.map((service) => service.spec));
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };
@@ -103,7 +104,7 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
     const find = fileFinder(view, { kind, stack, newId });
     for (const given of spec[`${kind}s`]) {
       await pause();
-      const file = about(`${kind} ${given.name}`, () => find(given));
+      const file = withErrorContext(`${kind} ${given.name}`, () => find(given));
       names[kind].set(given.name, file.spec.name);
       files.push(file);
     }
@@ -111,7 +112,9 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
   const services: StackService[] = [];
   for (const service of ordered) {
     await pause();
-    about(`service ${service.spec.name}`, () => validateTimes(service.spec, context.nextTime));
+    withErrorContext(`service ${service.spec.name}`, () =>
+      validateTimes(service.spec, context.nextTime),
+    );
     const stored = (kind: FileKind): StackService["secrets"] =>
       service[`${kind}s`].map(({ name, file }) => ({ name: names[kind].get(name) ?? name, file }));
     const labels = renameRouteSecrets(
@@ -128,7 +131,7 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
     );
   }
   const networks = spec.networks.map((network) => {
-    about(`network ${network.name}`, () => validateNetwork(network));
+    withErrorContext(`network ${network.name}`, () => validateNetwork(network));
     return readParameters(networkSpecSchema, network.name, withStackLabel(network, stack));
   });
   const [secrets, configs] = [[...names.secret.values()], [...names.config.values()]];

@@ -2,8 +2,8 @@ import { STACK_LABEL, type SwarmObject, type Transaction, type View } from "@wag
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
 import { advance } from "./advance.ts";
-import { NEW_LEADER_GRACE_MS, RECONCILE_REST_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
-import { continueRemoval, tidy } from "./remove.ts";
+import { NEW_LEADER_GRACE_MS, RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
+import { continueRemoval, collectStackGarbage } from "./remove.ts";
 
 /** Carries out deployments and removals, and deletes the unused objects of stacks. A key is the name of a stack. */
 export function createStackReconciler({
@@ -36,7 +36,7 @@ export function createStackReconciler({
     }
     if (stack?.deployment.state !== "deploying") {
       changing.delete(name);
-      return tidy(tx, name);
+      return collectStackGarbage(tx, name);
     }
     changing.add(name);
     // Only a deployment that an earlier leader began has lost time.
@@ -59,7 +59,7 @@ export function createStackReconciler({
     reconcile(name) {
       const startMs = clock.now();
       const written = store.update((tx) => write(tx, name));
-      restMs = (clock.now() - startMs) * RECONCILE_REST_FACTOR;
+      restMs = (clock.now() - startMs) * RECONCILE_IDLE_FACTOR;
       return written;
     },
   };

@@ -162,7 +162,7 @@ export function hasUsers(view: View, { id }: Network): boolean {
  * and no service needs. Those that a user has made are deleted only if a revision has named them. Returns when to call it
  * again.
  */
-export function tidy(tx: Transaction, name: string): number {
+export function collectStackGarbage(tx: Transaction, name: string): number {
   const stack = findStack(tx, name);
   if (stack !== undefined && !hasMembers(tx, name)) {
     // A deployment that failed before it created anything stays for a while, so that the user can read the reason.

@@ -1,7 +1,7 @@
 import type { RevisionSpec, StackService, View } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { differences } from "./differences.ts";
+import { differences } from "./spec-diff.ts";
 import type { StackChange } from "./api.ts";
 
 /** How a service differs between two revisions of a stack. */

@@ -11,7 +11,7 @@ import { clusterMembers, isMissing, type Member } from "../../planner/clusters/m
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import type { ServiceCluster } from "../../planner/clusters/recognise.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { hasReached, type Survey, surveyService } from "./survey.ts";
+import { hasReached, type TaskSummary, summarizeTasks } from "./task-summary.ts";
 
 /** The rollout of a revision: its desired services, and their progress. */
 export class Rollout {
@@ -30,7 +30,7 @@ export class Rollout {
   readonly services: ReadonlyMap<string, StackService>;
   /** What a rollback would restore. */
   readonly #good: RevisionSpec | undefined;
-  readonly #surveys = new Map<string, Survey | undefined>();
+  readonly #summaries = new Map<string, TaskSummary | undefined>();
   readonly #members = new Map<ServiceCluster, readonly Member[]>();
 
   constructor(
@@ -63,12 +63,12 @@ export class Rollout {
   }
 
   /** Summarizes a service's tasks, cached from the first call. Undefined if the service does not exist. */
-  survey(name: string): Survey | undefined {
-    if (!this.#surveys.has(name)) {
+  taskSummary(name: string): TaskSummary | undefined {
+    if (!this.#summaries.has(name)) {
       const service = this.view.byName("service", name);
-      this.#surveys.set(name, service && surveyService(this.view, service));
+      this.#summaries.set(name, service && summarizeTasks(this.view, service));
     }
-    return this.#surveys.get(name);
+    return this.#summaries.get(name);
   }
 
   /** The members of the service's cluster, cached from the first call. Empty if it is in none. */
@@ -101,8 +101,8 @@ export class Rollout {
   isMet(name: string, condition: StackDependency["condition"]): boolean {
     const { state, retryAtMs } = this.progress.get(name) ?? {};
     if (state !== "updating") return state !== "waiting" || retryAtMs !== undefined;
-    const survey = this.survey(name);
-    return survey !== undefined && hasReached(survey, condition);
+    const summary = this.taskSummary(name);
+    return summary !== undefined && hasReached(summary, condition);
   }
 
   /** Whether others depend on the service, but none requires it. */

@@ -6,17 +6,17 @@ import type {
   StackDependency,
   View,
 } from "@waggle/swarm-state";
-import { isJob, runsAtOnce } from "../../control/methods/service.ts";
+import { isJob, runsImmediately } from "../../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
-import { durationText, errorText } from "../../rules/words.ts";
+import { durationText, errorText } from "../../rules/format.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
-import { awaitedMember, isSpared, waitText } from "./cluster-turns.ts";
-import { dataWaitText } from "./data-first.ts";
+import { awaitedMember, isSpared, waitText } from "./cluster-rollout.ts";
+import { dataWaitText } from "./data-steps.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
-import { patienceOf } from "./patience.ts";
+import { failureGracePeriodOf } from "./failure-grace-period.ts";
 import { Rollout } from "./rollout.ts";
 import { dependentsIn } from "./stop-order.ts";
-import { hasReached, progressText, type Survey } from "./survey.ts";
+import { hasReached, progressText, type TaskSummary } from "./task-summary.ts";
 
 const CONDITIONS: Readonly<Record<StackDependency["condition"], string>> = {
   started: "has started",
@@ -57,21 +57,21 @@ function awaitedStatus({ id, spec }: Service, { timeoutMs }: Deployment): StackS
 }
 
 /** Explains why a deployment continues although the tasks of a service keep failing. */
-function whyPatient(
+function gracePeriodReason(
   rollout: Rollout,
   { timeoutMs }: Deployment,
   { name, state }: ServiceProgress,
 ): string {
-  const survey = rollout.survey(name);
-  const failure = survey?.failures.at(-1);
-  if (state !== "updating" || failure === undefined || survey?.running.length !== 0) return "";
-  const { awaits } = patienceOf(rollout, name, timeoutMs);
+  const summary = rollout.taskSummary(name);
+  const failure = summary?.failures.at(-1);
+  if (state !== "updating" || failure === undefined || summary?.running.length !== 0) return "";
+  const { awaits } = failureGracePeriodOf(rollout, name, timeoutMs);
   if (awaits === undefined) return "";
   return `: ${errorText(failure)}. It may be waiting for ${awaits}, so it is restarted for up to ${durationText(timeoutMs)}`;
 }
 
 /** The failed task to show in a service's status. After a last attempt, the deployment itself fails and names the task. */
-function crashOf({ failures, lastAttempt }: Survey, { state, sinceMs }: ServiceProgress) {
+function crashOf({ failures, lastAttempt }: TaskSummary, { state, sinceMs }: ServiceProgress) {
   const task = state === "updating" && lastAttempt === undefined ? failures.at(-1) : undefined;
   if (task === undefined || task.status.appliedAtMs < sinceMs) return undefined;
   return { failedTask: { id: task.id, error: errorText(task) } };
@@ -99,7 +99,7 @@ function statusOf(
   const isDeploying = deployment.state === "deploying";
   if (failure !== undefined) return status("failed", failure.message);
   if (service !== undefined && jobs.includes(service)) return awaitedStatus(service, deployment);
-  if (rollout.isRollback && wanted !== undefined && runsAtOnce(wanted.spec))
+  if (rollout.isRollback && wanted !== undefined && runsImmediately(wanted.spec))
     return status(
       "ready",
       `is not run by a rollback${deployment.data ? "" : ": data stay as they are"}`,
@@ -118,19 +118,19 @@ function statusOf(
     if (member) return status(state, waitText(member));
     return { ...status(state, "is next"), reason: "next" };
   }
-  const survey = rollout.survey(name);
-  if (service === undefined || survey === undefined) return status("failed", "was removed");
-  const text = progressText(service, survey);
+  const summary = rollout.taskSummary(name);
+  if (service === undefined || summary === undefined) return status("failed", "was removed");
+  const text = progressText(service, summary);
   if (isSpared(rollout, name))
     return status("updating", `${text}. Its cluster continues without it`);
   if (isDeploying)
     return {
-      ...status(state, text + whyPatient(rollout, deployment, progress)),
-      ...crashOf(survey, progress),
+      ...status(state, text + gracePeriodReason(rollout, deployment, progress)),
+      ...crashOf(summary, progress),
     };
-  if ((survey.lastAttempt ?? survey.lost[0]) !== undefined) return status("failed", text);
+  if ((summary.lastAttempt ?? summary.lost[0]) !== undefined) return status("failed", text);
   return status(
-    hasReached(survey, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",
+    hasReached(summary, isJob(service.spec) ? "completed" : "healthy") ? "ready" : "updating",
     text,
   );
 }

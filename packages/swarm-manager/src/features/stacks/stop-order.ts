@@ -1,7 +1,7 @@
 // As under Compose, a service is removed when the services that depend on it have stopped. Until then they can reach it.
 import { STACK_LABEL, type Stack, type View } from "@waggle/swarm-state";
 import { STOP_WAIT_MS_MAX } from "../../planner/limits.ts";
-import { isLive, mayStillRun } from "../../planner/task-facts.ts";
+import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
 import { contentOf, membersOf } from "../../rules/stack-members.ts";
 
 /** A service that keeps another one from being removed. */

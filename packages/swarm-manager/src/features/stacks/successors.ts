@@ -1,11 +1,11 @@
 import type { Service, View } from "@waggle/swarm-state";
 
 /** The state before a deployment, and after its dry run. */
-export type Views = Readonly<Record<"before" | "after", View>>;
+export type BeforeAndAfter = Readonly<Record<"before" | "after", View>>;
 
 /** Whether `next` is the service `old`, or could be that service under a new name. Only warnings may rely on this. */
-export function maySucceed(
-  { before, after }: Views,
+export function mayBeSuccessor(
+  { before, after }: BeforeAndAfter,
   { spec: old }: Service,
   { spec: next }: Service,
 ): boolean {

@@ -18,7 +18,7 @@ import {
 import { withValidTemplates } from "../../control/validate/templates.ts";
 import { ControlError } from "../../errors.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { isLive, isUnassigned } from "../../planner/task-facts.ts";
+import { isLive, isUnassigned } from "../../planner/task-predicates.ts";
 import { requireObject } from "../../require.ts";
 import { isScheduled } from "../../rules/schedules/labels.ts";
 import { JOB_TASKS_CANCELLED_MAX } from "./limits.ts";
@@ -26,7 +26,7 @@ import type { MemberKind } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** The context of a deployment's writes. `rollout` reads from `tx`. */
-export interface Writing {
+export interface WriteContext {
   readonly tx: Transaction;
   readonly rollout: Rollout;
   readonly newId: () => string;
@@ -37,7 +37,7 @@ export interface Writing {
  * @throws the errors of `createService` and `updateService`.
  */
 export function writeService(
-  writing: Writing,
+  writing: WriteContext,
   wanted: StackService,
 ): { readonly serviceId: string; readonly hasNewTasks: boolean } {
   const { tx, rollout, newId } = writing;
@@ -74,7 +74,7 @@ function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: numb
 
 /** Updates a service. An update without a change resumes a paused one. */
 export function update(
-  { tx, rollout, newId }: Writing,
+  { tx, rollout, newId }: WriteContext,
   { id }: Service,
   change: { readonly spec: ServiceSpec; readonly rollback?: boolean },
 ): void {
@@ -111,10 +111,10 @@ function specFor(rollout: Rollout, wanted: StackService, live: Service | undefin
 export function restartReason(rollout: Rollout, wanted: StackService): string | undefined {
   const { spec, precedes } = wanted;
   if (isScheduled(spec)) return undefined;
-  const survey = rollout.survey(spec.name);
-  if ((survey?.lastAttempt ?? survey?.lost[0]) !== undefined) return "its last run failed";
+  const summary = rollout.taskSummary(spec.name);
+  if ((summary?.lastAttempt ?? summary?.lost[0]) !== undefined) return "its last run failed";
   const keepsRunning = spec.task.restart.condition === "any" && !mayComplete(spec) && !isJob(spec);
-  if (keepsRunning && (survey?.completed ?? 0) > 0)
+  if (keepsRunning && (summary?.completed ?? 0) > 0)
     return "it has ended, and is now to keep running";
   const cause = rollout.restartCauseOf(wanted);
   if (cause !== undefined) return `${cause} gets new tasks`;
@@ -160,7 +160,7 @@ export function resolve(
 }
 
 /** Takes published ports over from other services of the stack, as when a service is renamed. The previous owner is updated or removed later anyway. */
-function takePorts(writing: Writing, spec: ServiceSpec): void {
+function takePorts(writing: WriteContext, spec: ServiceSpec): void {
   const { tx, rollout } = writing;
   for (const port of spec.endpoint?.ports ?? []) {
     const key = portKey(port);

@@ -5,19 +5,19 @@ import {
   pathOfPin,
   STANDBYS_SINCE,
   understoodVersion,
-  stageName,
+  stagingVolumeName,
   VOLUME_GROUPS_SINCE,
   volumeId,
 } from "@waggle/swarm-state/internal";
 import { invalid, precondition } from "../../errors.ts";
 import { byAge } from "../../planner/replicas.ts";
-import { isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf } from "../../planner/volumes/copies.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { companionsOf } from "../../planner/volumes/users.ts";
+import { companionsOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
-import { isNodeLost, waysOfPath } from "../../rules/volume-advice.ts";
-import { namedNode } from "../../rules/words.ts";
+import { isNodeLost, hostPathAdvice } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/format.ts";
 import type { VolumeMoveRequest } from "./api.ts";
 import { MOVES_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
@@ -71,7 +71,7 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
 function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveRequest): void {
   if (pathOfPin(name) !== undefined)
     throw invalid(
-      `${name} is a path of the host, which Waggle does not copy. Nothing changed. ${waysOfPath(name)}`,
+      `${name} is a path of the host, which Waggle does not copy. Nothing changed. ${hostPathAdvice(name)}`,
     );
   if (!isVolumeName(name))
     throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
@@ -103,7 +103,7 @@ function sourceOf(
   stored: Volume | undefined,
   { name, nodeId, uploadId, withoutCopy }: VolumeMoveRequest,
 ): VolumeMove["source"] {
-  if (uploadId !== undefined) return { nodeId, name: stageName(uploadId) };
+  if (uploadId !== undefined) return { nodeId, name: stagingVolumeName(uploadId) };
   if (withoutCopy === true) return undefined;
   if (stored === undefined || stored.nodeId === "") throw notPinned(name);
   validateSource(view, stored);
@@ -115,7 +115,7 @@ function validateCompanion(view: View, companion: Volume, named: string, target:
   const { name } = companion;
   if (pathOfPin(name) !== undefined)
     throw precondition(
-      `a user of volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${waysOfPath(name)}`,
+      `a user of volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${hostPathAdvice(name)}`,
     );
   requireResting(view, companion);
   validateSource(view, companion);

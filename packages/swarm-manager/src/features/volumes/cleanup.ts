@@ -2,18 +2,18 @@
 import { type VolumeAccess, volumeNamed } from "@waggle/swarm-state";
 import {
   Backoff,
-  chooseCopyWay,
+  chooseCopyMethod,
   sleep,
-  stageName,
+  stagingVolumeName,
   withDeadline,
 } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
-import type { MoveContext } from "./attempt.ts";
+import type { MoveContext } from "./move-attempt.ts";
 import {
   CLEANUP_GIVE_UP_MS,
   CLEANUP_RETRY_MS_MAX,
   MOVE_RETRY_MS,
-  MOVE_SILENCE_MS,
+  MOVE_STALL_TIMEOUT_MS,
 } from "./limits.ts";
 import { groupIdOf, type MovingVolume } from "./moving.ts";
 
@@ -39,9 +39,9 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   // The staging volume of such a move may hold the only complete data.
   const wasOverwriting = partialImportId === move.id;
   try {
-    await withDeadline(clock, MOVE_SILENCE_MS, async (signal) => {
+    await withDeadline(clock, MOVE_STALL_TIMEOUT_MS, async (signal) => {
       const target = open(node, signal);
-      if (!wasOverwriting) await target.discard(stageName(move.id), move.id);
+      if (!wasOverwriting) await target.discard(stagingVolumeName(move.id), move.id);
       if (!hasArrived) await target.discard(name, move.id);
       await removeTemporaryStore(target, moving);
       // This finishes a swap that was interrupted.
@@ -61,7 +61,7 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
     );
     // A user may choose the volume itself meanwhile, so only the temporary ones are deleted later.
     await retryOnNode(context, node.id, async (target) => {
-      if (!wasOverwriting) await target.discard(stageName(move.id), move.id);
+      if (!wasOverwriting) await target.discard(stagingVolumeName(move.id), move.id);
       await removeTemporaryStore(target, moving);
     });
   }
@@ -74,7 +74,7 @@ async function removeTemporaryStore(
 ): Promise<void> {
   const isFirstOfMove = groupIdOf(move) === move.id && move.source?.name === name;
   if (move.restore === undefined && !isFirstOfMove) return;
-  const way = await chooseCopyWay(target);
+  const way = await chooseCopyMethod(target);
   if (way.name === "changes") await way.copies.remove(move.id);
 }
 
@@ -90,7 +90,12 @@ async function retryOnNode(context: CleanupContext, nodeId: string, work: Work):
     if (node === undefined) return;
     if (node.status.state === "down") continue;
     try {
-      await withDeadline(clock, MOVE_SILENCE_MS, (signal) => work(open(node, signal)), leadership);
+      await withDeadline(
+        clock,
+        MOVE_STALL_TIMEOUT_MS,
+        (signal) => work(open(node, signal)),
+        leadership,
+      );
       return;
     } catch (error) {
       logger.warn({ nodeId, error }, "could not delete the temporary volumes of a move");

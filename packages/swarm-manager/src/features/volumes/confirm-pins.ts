@@ -13,50 +13,50 @@ import {
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
-import { isInDoubt } from "../../rules/newer-copies.ts";
+import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { mayHaveNewerCopy } from "../../rules/volume-advice.ts";
 import {
-  SURVEY_AGAIN_MS,
-  SURVEY_RETRY_MS,
-  SURVEYED_NODES_MAX,
-  SURVEYS_AT_ONCE_MAX,
+  COPY_SCAN_INTERVAL_MS,
+  COPY_SCAN_RETRY_MS,
+  COPY_SCAN_NODES_MAX,
+  CONCURRENT_COPY_SCANS_MAX,
 } from "./limits.ts";
 import { measure } from "./measure.ts";
-import { nodesThatKeepVolumes, surveyOf } from "./survey.ts";
+import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
 /** After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed. Tasks may start once every node has responded, and none has newer data. Otherwise the responses are stored for a user to choose from. A key is the name of a volume. */
 export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
   const { store, clock } = context;
   /** Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all volumes. */
-  const namesInDoubt = new Set<string>();
+  const unconfirmedNames = new Set<string>();
 
   async function reconcile(name: string): Promise<number | undefined> {
     const asked = volumeNamed(store.view(), name);
-    if (asked === undefined || !isInDoubt(asked)) {
-      namesInDoubt.delete(name);
+    if (asked === undefined || !isPinUnconfirmed(asked)) {
+      unconfirmedNames.delete(name);
       return undefined;
     }
-    namesInDoubt.add(name);
+    unconfirmedNames.add(name);
     const questions = nodesThatKeepVolumes(store.view()).map((node) => ({ node, place: name }));
     const answers = await measure(context, questions);
     await store.update((tx) => {
       const volume = volumeNamed(tx, name);
       const isUnchanged = volume !== undefined && volume.partialImportId === asked.partialImportId;
       if (isUnchanged && volume.move === undefined)
-        record(tx, volume, surveyOf(tx, volume, answers));
+        record(tx, volume, summarizeCopyScan(tx, volume, answers));
     });
     const mayAnswerSoon = answers.some(
       ({ node, answer }) => answer === "unknown" && node.status.state !== "down",
     );
-    return clock.now() + (mayAnswerSoon ? SURVEY_RETRY_MS : SURVEY_AGAIN_MS);
+    return clock.now() + (mayAnswerSoon ? COPY_SCAN_RETRY_MS : COPY_SCAN_INTERVAL_MS);
   }
 
   return {
     name: "volume-surveys",
-    parallelMax: SURVEYS_AT_ONCE_MAX,
+    parallelMax: CONCURRENT_COPY_SCANS_MAX,
     describe: (name) => `ask the nodes for their copies of volume ${name}`,
-    allKeys: (view) => [...view.list("volume")].filter(isInDoubt).map(({ name }) => name),
-    keysOf: (change) => (changesAnswers(change) ? [...namesInDoubt] : []),
+    allKeys: (view) => [...view.list("volume")].filter(isPinUnconfirmed).map(({ name }) => name),
+    keysOf: (change) => (changesAnswers(change) ? [...unconfirmedNames] : []),
     reconcile,
   };
 }
@@ -79,8 +79,8 @@ function record(tx: Transaction, volume: Volume, survey: CopySurvey): void {
     return;
   }
   const stored = {
-    copies: survey.copies.slice(0, SURVEYED_NODES_MAX),
-    silentNodeIds: survey.silentNodeIds.slice(0, SURVEYED_NODES_MAX),
+    copies: survey.copies.slice(0, COPY_SCAN_NODES_MAX),
+    silentNodeIds: survey.silentNodeIds.slice(0, COPY_SCAN_NODES_MAX),
   };
   if (understoodVersion(tx) >= COPY_SURVEYS_SINCE && !deepEqual(stored, volume.survey))
     tx.update({ ...volume, survey: stored });

@@ -7,11 +7,11 @@ import type {
   VolumeFacts,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { chooseCopyWay, type CopyWay } from "@waggle/swarm-state/internal";
+import { chooseCopyMethod, type CopyMethod } from "@waggle/swarm-state/internal";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { findOtherCopy, type OtherCopy } from "./export-source.ts";
 import { EXPORT_PAUSE_MS } from "./limits.ts";
-import { Snapshot } from "./snapshot.ts";
+import { ExportSnapshot } from "./snapshot.ts";
 import { isInPlace } from "./writes.ts";
 
 /** The options of a volume export. */
@@ -41,11 +41,11 @@ type FoundVolume = VolumeFacts & { readonly name: string };
  */
 export class VolumeExport {
   readonly #context: ExportContext;
-  readonly #snapshot: Snapshot;
+  readonly #snapshot: ExportSnapshot;
 
   constructor(context: ExportContext) {
     this.#context = context;
-    this.#snapshot = new Snapshot(context);
+    this.#snapshot = new ExportSnapshot(context);
   }
 
   /** One volume with its files as they are. This makes no copy, so it needs no {@link cleanUp}. */
@@ -53,7 +53,7 @@ export class VolumeExport {
     const { nodeId } = await this.#requireExportable(name);
     const { node, access } = await this.#context.open(nodeId);
     const facts = await access.inspect(name);
-    const way = await chooseCopyWay(access, facts === undefined ? [] : [facts]);
+    const way = await chooseCopyMethod(access, facts === undefined ? [] : [facts]);
     return { name, node, isConsistent: false, ...archiveOf(name, access, way) };
   }
 
@@ -115,7 +115,7 @@ export class VolumeExport {
     const { node, access } = await this.#context.open(nodeId);
     const found = await inspectAll(node, access, volumes);
     const names = found.map(({ name }) => name);
-    const way = await chooseCopyWay(access, found);
+    const way = await chooseCopyMethod(access, found);
     const isInUse = found.some(({ users }) => users.length > 0);
 
     if (isInUse && !request.asIs && way.name === "changes") {
@@ -159,7 +159,7 @@ async function inspectAll(
 function archiveOf(
   name: string,
   access: VolumeAccess,
-  way: CopyWay,
+  way: CopyMethod,
 ): Pick<ExportedVolume, "archive" | "engineReason"> {
   if (way.name === "engine") return { archive: access.read(name), engineReason: way.reason };
   return { archive: way.files.pack(name) };

@@ -2,20 +2,20 @@ import { volumeNamed } from "@waggle/swarm-state";
 import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
-import { groupOf } from "../../planner/volumes/users.ts";
-import { isAsideId } from "../../rules/asides.ts";
-import { allStoresOf } from "../../rules/stores.ts";
+import { groupOf } from "../../planner/volumes/consumers.ts";
+import { isAsideId } from "../../rules/set-aside-volumes.ts";
+import { allStoresOf } from "../../rules/copy-stores.ts";
 import { placeOf } from "../../rules/volume-advice.ts";
 import { exactTimeText } from "../../rules/exact-time.ts";
-import { namedNode } from "../../rules/words.ts";
+import { namedNode } from "../../rules/format.ts";
 import type { HistoryEntry, VolumeHistory } from "./api.ts";
-import { HISTORY_ASK_MS_MAX } from "./limits.ts";
-import { type Answer, bytesOf, measure } from "./measure.ts";
+import { HISTORY_QUERY_TIMEOUT_MS } from "./limits.ts";
+import { type MeasureResult, bytesOf, measure } from "./measure.ts";
 import { messageOf } from "./moving.ts";
 import { nodesWith } from "./views.ts";
 
 /** How a manager reaches the copies on nodes. */
-export type HistoryAsker = Pick<
+export type HistoryContext = Pick<
   ControlContext,
   "clock" | "systemClock" | "openData" | "openVolumes"
 >;
@@ -30,19 +30,19 @@ export function asideNameOf(name: string, asideId: string): string {
 }
 
 /** Converts a time of the replicated state to system time, which recovery points use. The state's clock can be ahead. */
-export function toSystemTime({ clock, systemClock = clock }: HistoryAsker, ms: number): number {
+export function toSystemTime({ clock, systemClock = clock }: HistoryContext, ms: number): number {
   return ms - Math.max(0, (clock?.now() ?? 0) - (systemClock?.now() ?? 0));
 }
 
 /** Queries the nodes for all copies of a volume except the one in use. The state determines only which nodes to query. Never rejects. */
-export async function historyOf(
-  asker: HistoryAsker,
+export async function fetchHistory(
+  context: HistoryContext,
   view: View,
   name: string,
 ): Promise<VolumeHistory> {
   const [volumes, ...answers] = await Promise.all([
-    otherVolumesOf(asker, view, name),
-    ...allStoresOf(view, name).map((store) => pointsIn(asker, view, { ...store, name })),
+    fetchOtherVolumes(context, view, name),
+    ...allStoresOf(view, name).map((store) => pointsIn(context, view, { ...store, name })),
   ]);
   const entries = [...withoutRepeats(answers.flatMap((answer) => answer.entries)), ...volumes];
   return {
@@ -60,12 +60,12 @@ function withoutRepeats(points: readonly HistoryEntry[]): HistoryEntry[] {
 }
 
 async function pointsIn(
-  asker: HistoryAsker,
+  context: HistoryContext,
   view: View,
   { nodeId, storeId, name }: VolumeStore & { readonly name: string },
 ): Promise<VolumeHistory> {
   const place = placeOf(view, nodeId);
-  const answer = await askStore(asker, view, { nodeId, storeId });
+  const answer = await queryStore(context, view, { nodeId, storeId });
   if (typeof answer === "string")
     return {
       entries: [],
@@ -108,8 +108,8 @@ function completeAfter(answers: readonly VolumeHistory[]): number | undefined {
 }
 
 /** Queries a copy store for its recovery points. On failure, returns the reason as a fragment to append to the node's name and state. */
-async function askStore(
-  { clock, openVolumes }: HistoryAsker,
+async function queryStore(
+  { clock, openVolumes }: HistoryContext,
   view: View,
   { nodeId, storeId }: VolumeStore,
 ): Promise<StoreHistory | undefined | string> {
@@ -118,7 +118,7 @@ async function askStore(
   if (node.status.state === "down") return "";
   if (clock === undefined || openVolumes === undefined) return ": this manager cannot reach it";
   try {
-    return await withDeadline(clock, HISTORY_ASK_MS_MAX, async (signal) => {
+    return await withDeadline(clock, HISTORY_QUERY_TIMEOUT_MS, async (signal) => {
       const { points } = openVolumes(node, signal);
       if (points === undefined) return ": it needs this release, and a running Docker Engine";
       return points.history(storeId);
@@ -129,8 +129,8 @@ async function askStore(
 }
 
 /** The data that restores and failovers have set aside, and the old copies on other nodes. */
-async function otherVolumesOf(
-  asker: HistoryAsker,
+async function fetchOtherVolumes(
+  context: HistoryContext,
   view: View,
   name: string,
 ): Promise<HistoryEntry[]> {
@@ -138,7 +138,7 @@ async function otherVolumesOf(
   const { nodeId: pinnedId, asides: recorded = [] } = volumeNamed(view, name) ?? {};
   const recordOf = (id: string): Partial<HistoryEntry> | undefined => {
     const aside = recorded.find((each) => each.id === id);
-    return aside && { origin: aside.origin, setAsideAtMs: toSystemTime(asker, aside.atMs) };
+    return aside && { origin: aside.origin, setAsideAtMs: toSystemTime(context, aside.atMs) };
   };
   const holders = nodesWith(view, name);
   // What was set aside stays on its node when the volume leaves.
@@ -158,7 +158,7 @@ async function otherVolumesOf(
       { node, place: name, id: `on-${namedNode(view, node.id).name}`, together: names },
     ];
   });
-  return (await measure(asker, questions))
+  return (await measure(context, questions))
     .filter(({ answer }) => answer !== "missing")
     .map(({ node, place, id, together, answer }) => ({
       ...recordOf(id),
@@ -183,7 +183,7 @@ function volumesOn(view: View, { id, description }: Node): string[] {
 }
 
 /** When the data last changed. An empty folder has a modification time too, but no data. */
-function changeOf(answer: Answer): number | undefined {
+function changeOf(answer: MeasureResult): number | undefined {
   return typeof answer === "object" && answer.isEmpty !== true ? answer.changedAtMs : undefined;
 }
 

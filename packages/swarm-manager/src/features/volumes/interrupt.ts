@@ -1,9 +1,9 @@
 import type { Transaction } from "@waggle/swarm-state";
 import { understoodVersion, VOLUME_GROUPS_SINCE } from "@waggle/swarm-state/internal";
 import { choiceOfCopies } from "../../rules/volume-advice.ts";
-import { namedNode } from "../../rules/words.ts";
+import { namedNode } from "../../rules/format.ts";
 import { movingVolumes } from "./moving.ts";
-import { stopUsers } from "./writes.ts";
+import { stopConsumers } from "./writes.ts";
 
 /**
  * Ends all moves of a state that may be outdated. Such a move may have ended, and tasks may have written to its target
@@ -17,7 +17,7 @@ export function interruptMoves(tx: Transaction): void {
       tx.update(ended);
       continue;
     }
-    stopUsers(tx, name);
+    stopConsumers(tx, name);
     const choice = choiceOfCopies(tx, volume, move.toNodeId).join(" ");
     tx.update({
       ...ended,

@@ -2,7 +2,7 @@
 export const MOVES_MAX = 8;
 
 /** An attempt to move a volume ends if a node makes no progress for this time. The target may need long to sync its disk. */
-export const MOVE_SILENCE_MS = 180_000;
+export const MOVE_STALL_TIMEOUT_MS = 180_000;
 
 /** Pause between two attempts to move a volume. */
 export const MOVE_RETRY_MS = 3_000;
@@ -26,13 +26,13 @@ export const MOVE_ERROR_CHARS_MAX = 1_000;
 export const FORMER_NODES_MAX = 10;
 
 /** Timeout for a node to measure a volume or path. After it, the content counts as unknown. */
-export const ASK_MS_MAX = 4_000;
+export const MEASURE_TIMEOUT_MS = 4_000;
 
 /** The maximum number of concurrent measurement requests to nodes. */
-export const ASKS_AT_ONCE_MAX = 32;
+export const CONCURRENT_MEASUREMENTS_MAX = 32;
 
 /** After this time, a plan or a list queries no further node. */
-export const ASKING_MS_MAX = 4_000;
+export const MEASURE_BUDGET_MS = 4_000;
 
 /** Time for a node to delete a volume. */
 export const REMOVAL_MS_MAX = 300_000;
@@ -41,19 +41,19 @@ export const REMOVAL_MS_MAX = 300_000;
 export const PLANNED_REPLICAS_MAX = 20;
 
 /** Pre-copy rounds that a move makes while the tasks run. It stops earlier if a round does not halve the remaining data. */
-export const EARLY_COPIES_MAX = 4;
+export const PRECOPY_ROUNDS_MAX = 4;
 
 /** A pre-copy round that sends fewer bytes has converged, so the move stops the tasks. */
-export const EARLY_REST_BYTES = 1_048_576;
+export const PRECOPY_CONVERGED_BYTES = 1_048_576;
 
 /** Standby copies that one node sends at the same time. */
-export const STANDBY_COPIES_AT_ONCE_MAX = 4;
+export const CONCURRENT_STANDBY_COPIES_MAX = 4;
 
 /** A standby copy ends if a node makes no progress for this time, beyond the longest pause. */
-export const STANDBY_SILENCE_MS = 60_000;
+export const STANDBY_STALL_TIMEOUT_MS = 60_000;
 
 /** Timeout for a query to a node about a standby. */
-export const STANDBY_ASK_MS_MAX = 20_000;
+export const STANDBY_QUERY_TIMEOUT_MS = 20_000;
 
 /** How often the leader checks that the copy store of a standby exists. */
 export const STANDBY_CHECK_MS = 60_000;
@@ -95,34 +95,34 @@ export const EXPORT_PAUSE_MS = 5_000;
 export const EXPORT_NODES_MAX = 4;
 
 /** Volumes for whose copies the leader scans all nodes concurrently, after a recovery. */
-export const SURVEYS_AT_ONCE_MAX = 4;
+export const CONCURRENT_COPY_SCANS_MAX = 4;
 
 /** Delay before the scan is retried, if a node that is not down has not responded. */
-export const SURVEY_RETRY_MS = 3_000;
+export const COPY_SCAN_RETRY_MS = 3_000;
 
 /** Delay between scans for a volume that awaits a user's choice. Each scan makes a node visit all files. */
-export const SURVEY_AGAIN_MS = 60_000;
+export const COPY_SCAN_INTERVAL_MS = 60_000;
 
 /** Copies, and unresponsive nodes, that the scan of a volume records. */
-export const SURVEYED_NODES_MAX = 20;
+export const COPY_SCAN_NODES_MAX = 20;
 
 /** Timeout for a node to list the recovery points in a copy store. */
-export const HISTORY_ASK_MS_MAX = 8_000;
+export const HISTORY_QUERY_TIMEOUT_MS = 8_000;
 
 /** Time for the leader to begin a restore or a failover, which first asks the nodes. */
-export const HISTORY_ANSWER_MS = 20_000;
+export const RESTORE_REQUEST_TIMEOUT_MS = 20_000;
 
 /** Volumes whose images the nodes of their standby copies load at the same time. */
-export const STANDBY_IMAGES_AT_ONCE_MAX = 2;
+export const CONCURRENT_IMAGE_PRELOADS_MAX = 2;
 
 /** Time for the node of a standby copy to load the images of one volume. */
 export const STANDBY_IMAGE_MS_MAX = 1_800_000;
 
 /** How often that node is asked again to load the same images. For a tag without a digest, it asks the registry each time. */
-export const STANDBY_IMAGE_AGAIN_MS = 3_600_000;
+export const IMAGE_PRELOAD_INTERVAL_MS = 3_600_000;
 
 /** Standby copies of one node that can be taken at the same instant. Beyond that, a deployment takes its points one after the other. */
-export const MOMENT_COPIES_PER_NODE_MAX = 16;
+export const COORDINATED_COPIES_PER_NODE_MAX = 16;
 
 /** Restores of a volume for which the state records the origin of the replaced data. */
 export const ASIDES_RECORDED_MAX = 20;

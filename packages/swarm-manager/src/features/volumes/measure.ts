@@ -2,30 +2,30 @@ import type { DataFacts, Node } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import type { OpenData } from "../../ports/volumes.ts";
-import { ASK_MS_MAX, ASKING_MS_MAX, ASKS_AT_ONCE_MAX } from "./limits.ts";
+import { MEASURE_TIMEOUT_MS, MEASURE_BUDGET_MS, CONCURRENT_MEASUREMENTS_MAX } from "./limits.ts";
 
 /** The dependencies for measuring data on nodes. Unless both fields are set, no node is queried. */
-export interface Asker {
+export interface MeasureContext {
   readonly openData?: OpenData | undefined;
   readonly clock?: Clock | undefined;
 }
 
 /** A volume or an absolute path on one node. */
-export interface Question {
+export interface MeasureRequest {
   readonly node: Node;
   readonly place: string;
 }
 
-export type Answer = DataFacts | "missing" | "unknown";
+export type MeasureResult = DataFacts | "missing" | "unknown";
 
 /** Measures these volumes and paths on their nodes. Takes a few seconds at most, and never rejects. */
-export async function measure<T extends Question>(
-  { openData, clock }: Asker,
+export async function measure<T extends MeasureRequest>(
+  { openData, clock }: MeasureContext,
   questions: readonly T[],
-): Promise<(T & { answer: Answer })[]> {
-  const answers = new Map<string, Answer>();
-  const keyOf = ({ node, place }: Question): string => `${node.id}/${place}`;
-  const endMs = (clock?.now() ?? 0) + ASKING_MS_MAX;
+): Promise<(T & { answer: MeasureResult })[]> {
+  const answers = new Map<string, MeasureResult>();
+  const keyOf = ({ node, place }: MeasureRequest): string => `${node.id}/${place}`;
+  const endMs = (clock?.now() ?? 0) + MEASURE_BUDGET_MS;
   // All loops read from this one iterator, so each request is sent once.
   const remaining = questions.values();
   const askRemaining = async (): Promise<void> => {
@@ -36,7 +36,7 @@ export async function measure<T extends Question>(
       if (node.status.state !== "ready" || answers.has(key)) continue;
       answers.set(key, "unknown");
       try {
-        const facts = await withDeadline(clock, ASK_MS_MAX, async (signal) =>
+        const facts = await withDeadline(clock, MEASURE_TIMEOUT_MS, async (signal) =>
           openData(node, signal).measure(place),
         );
         answers.set(key, facts ?? "missing");
@@ -45,7 +45,7 @@ export async function measure<T extends Question>(
       }
     }
   };
-  await Promise.all(Array.from({ length: ASKS_AT_ONCE_MAX }, askRemaining));
+  await Promise.all(Array.from({ length: CONCURRENT_MEASUREMENTS_MAX }, askRemaining));
   return questions.map((question) => ({
     ...question,
     answer: answers.get(keyOf(question)) ?? "unknown",
@@ -53,10 +53,10 @@ export async function measure<T extends Question>(
 }
 
 /** Whether the volume or path is known to have no files. */
-export function isEmpty(answer: Answer): boolean {
+export function isEmpty(answer: MeasureResult): boolean {
   return answer === "missing" || (answer !== "unknown" && answer.isEmpty === true);
 }
 
-export function bytesOf(answer: Answer | undefined): number | undefined {
+export function bytesOf(answer: MeasureResult | undefined): number | undefined {
   return typeof answer === "object" ? answer.bytes : undefined;
 }

@@ -1,19 +1,19 @@
 import type { Node, View } from "@waggle/swarm-state";
 import { pathOfPin } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
-import { isInDoubt, newerCopiesOf } from "../../rules/newer-copies.ts";
+import { isPinUnconfirmed, newerCopiesOf } from "../../rules/newer-copies.ts";
 import type { VolumeCopyView, VolumeView } from "./api.ts";
-import { type Answer, type Asker, measure } from "./measure.ts";
-import { nodesThatKeepVolumes, surveyOf } from "./survey.ts";
+import { type MeasureResult, type MeasureContext, measure } from "./measure.ts";
+import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
 interface NodeAnswer {
   readonly node: Node;
-  readonly answer: Answer;
+  readonly answer: MeasureResult;
 }
 
 /** Asks the nodes for the size and the last change of each copy. */
 export async function withMeasuredCopies(
-  asker: Asker,
+  context: MeasureContext,
   view: View,
   volumes: readonly VolumeView[],
 ): Promise<VolumeView[]> {
@@ -22,7 +22,7 @@ export async function withMeasuredCopies(
     return nodesToAsk(view, listed).map((node) => ({ node, name, place: pathOfPin(name) ?? name }));
   });
   const answersByName = new Map<string, NodeAnswer[]>();
-  for (const answer of await measure(asker, questions))
+  for (const answer of await measure(context, questions))
     getOrInsert(answersByName, answer.name, () => []).push(answer);
   return volumes.map((listed) =>
     withAnswers(view, listed, answersByName.get(listed.volume.name) ?? []),
@@ -32,7 +32,7 @@ export async function withMeasuredCopies(
 /** Lists the nodes to query. After a recovery, their reports may be outdated, and only the leader's scan shows which nodes have no copy. */
 function nodesToAsk(view: View, { volume, copies = [] }: VolumeView): Node[] {
   const { nodeId, isCreated, survey } = volume;
-  if (isInDoubt(volume) && survey === undefined) return nodesThatKeepVolumes(view);
+  if (isPinUnconfirmed(volume) && survey === undefined) return nodesThatKeepVolumes(view);
   const ids = new Set([
     ...[...copies, ...(survey?.copies ?? [])].map((copy) => copy.nodeId),
     ...(survey?.silentNodeIds ?? []),
@@ -43,12 +43,16 @@ function nodesToAsk(view: View, { volume, copies = [] }: VolumeView): Node[] {
 
 function withAnswers(view: View, listed: VolumeView, answers: readonly NodeAnswer[]): VolumeView {
   const { volume, copies: reported = [] } = listed;
-  const survey = surveyOf(view, volume, answers);
+  const survey = summarizeCopyScan(view, volume, answers);
   const newerNodeIds = newerCopiesOf(volume, survey.copies).map(({ nodeId }) => nodeId);
   const copies = answers.flatMap(({ node: { id: nodeId }, answer }): VolumeCopyView[] => {
     if (answer === "missing") return [];
     if (answer === "unknown") return reported.filter((copy) => copy.nodeId === nodeId);
     return [{ ...answer, nodeId, mayBeNewer: newerNodeIds.includes(nodeId) || undefined }];
   });
-  return { ...listed, copies, silentNodeIds: isInDoubt(volume) ? survey.silentNodeIds : undefined };
+  return {
+    ...listed,
+    copies,
+    silentNodeIds: isPinUnconfirmed(volume) ? survey.silentNodeIds : undefined,
+  };
 }

@@ -4,16 +4,16 @@ import { flag, list, optional, record, volumeSchema } from "@waggle/swarm-state/
 import { precondition } from "../../errors.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";
 import { CLUSTER_MEMBERS_MAX } from "../../planner/limits.ts";
-import { mayStillRun } from "../../planner/task-facts.ts";
+import { mayStillRun } from "../../planner/task-predicates.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
-import { historyOf } from "./history.ts";
+import { fetchHistory } from "./history.ts";
 import { beginRestore, restorationsOf, validateRestore } from "./restore/begin.ts";
-import { HISTORY_ANSWER_MS, REMOVAL_MS_MAX } from "./limits.ts";
+import { RESTORE_REQUEST_TIMEOUT_MS, REMOVAL_MS_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
 import { removeVolume } from "./remove.ts";
 import { listVolumes, nodesWith, volumeView } from "./views.ts";
-import { setNode, stopUsers } from "./writes.ts";
+import { setNode, stopConsumers } from "./writes.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
 import { notPinned } from "./validate.ts";
 import type {
@@ -32,7 +32,7 @@ import { isReleasable } from "../../rules/standby.ts";
 import { beginFailover } from "./begin-failover.ts";
 import { beginMove } from "./begin-move.ts";
 import { requireWholeCluster } from "./cluster-guard.ts";
-import { restorationsOfMembers } from "./restore/members.ts";
+import { fetchMemberRestorations } from "./restore/members.ts";
 
 export const volumeReads: ReadMethods<VolumeReads> = {
   listVolumes: (view, request, context) => listVolumes(context, view, request),
@@ -88,11 +88,11 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
       alone: optional(flag),
     }),
     answer: volumeSchema,
-    timeoutMs: HISTORY_ANSWER_MS,
+    timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
       const { store, newId, caller } = context;
       if (isRestricted(caller)) throw refusal(caller, "start a service from a standby copy");
-      const history = await historyOf(context, store.view(), request.name);
+      const history = await fetchHistory(context, store.view(), request.name);
       await store.update((tx) => {
         beginFailover(tx, request, { history, newId });
         requireWholeCluster(tx, request.name, request);
@@ -104,7 +104,7 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
 
 export const volumeHistories: ReadMethods<VolumeHistories> = {
   getVolumeHistory: async (view, name, context) => {
-    const history = await historyOf(context, view, name);
+    const history = await fetchHistory(context, view, name);
     const isUnknown = history.entries.length + history.warnings.length === 0;
     if (isUnknown) requireVolume(view, name);
     return history;
@@ -127,13 +127,13 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       }),
     }),
     answer: volumeSchema,
-    timeoutMs: HISTORY_ANSWER_MS,
+    timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
       const { store, newId } = context;
       const { name, into = name, nodeId, uploadId: groupId = newId() } = request;
       validateRestore(request);
-      const history = await historyOf(context, store.view(), name);
-      const ofMembers = await restorationsOfMembers(context, store.view(), request);
+      const history = await fetchHistory(context, store.view(), name);
+      const ofMembers = await fetchMemberRestorations(context, store.view(), request);
       await store.update((tx) => {
         const restorations = [...restorationsOf(tx, request, history), ...ofMembers];
         beginRestore(tx, restorations, { groupId, nodeId, newId });
@@ -170,7 +170,7 @@ function release(tx: Transaction, volume: Volume): void {
       `volume ${name} has a standby copy. Nothing changed. To start from it, run \`swarm-node volume failover ${name}\`.` +
         " To give up the data, turn the standby off first.",
     );
-  stopUsers(tx, name);
+  stopConsumers(tx, name);
   cancelCompanions(tx, volume);
   if (users.length + nodesWith(tx, name).length === 0 && !volume.standby)
     tx.delete("volume", volume.id);

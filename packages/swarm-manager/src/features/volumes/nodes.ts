@@ -5,10 +5,10 @@ import {
   VOLUME_POINTS_FEATURE,
 } from "@waggle/swarm-state";
 import type { Node, VolumeAccess, VolumeDeparture } from "@waggle/swarm-state";
-import { chooseCopyWay } from "@waggle/swarm-state/internal";
+import { chooseCopyMethod } from "@waggle/swarm-state/internal";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 
-/** Whether the node reports support for copy stores. This needs no call, but only `chooseCopyWay` shows whether it can use them. */
+/** Whether the node reports support for copy stores. This needs no call, but only `chooseCopyMethod` shows whether it can use them. */
 export function offersCopies({ description }: Node): boolean {
   return description?.engine.features?.includes(VOLUME_COPIES_FEATURE) === true;
 }
@@ -19,7 +19,7 @@ export function offersPoints({ description }: Node): boolean {
 }
 
 /** Whether the node reports that its copies can wait for those of other nodes. */
-export function offersMoments(node: Node | undefined): boolean {
+export function offersCopyBarriers(node: Node | undefined): boolean {
   return node?.description?.engine.features?.includes(VOLUME_MOMENTS_FEATURE) === true;
 }
 
@@ -29,7 +29,7 @@ export async function markOldCopy(
   name: string,
   departure: VolumeDeparture,
 ): Promise<void> {
-  const way = await chooseCopyWay(access);
+  const way = await chooseCopyMethod(access);
   if (way.name !== "engine") await way.files.leave(name, departure);
 }
 

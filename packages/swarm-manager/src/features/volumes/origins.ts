@@ -2,7 +2,7 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { allUsersOf } from "../../planner/volumes/users.ts";
+import { allUsersOf } from "../../planner/volumes/consumers.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import { asideIdOf } from "./history.ts";

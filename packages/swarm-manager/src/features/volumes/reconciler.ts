@@ -1,12 +1,17 @@
 import { type Change, TaskAccessError, type View, volumeNamed } from "@waggle/swarm-state";
-import { forwardAbort, stageName, withDeadline } from "@waggle/swarm-state/internal";
+import { forwardAbort, stagingVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
-import type { LeaderContext, LeaderReconciler, Subject } from "../../loop/reconcilers.ts";
+import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { namedNode, nodeArgument } from "../../rules/words.ts";
-import { Attempt, type MoveContext } from "./attempt.ts";
+import { namedNode, nodeArgument } from "../../rules/format.ts";
+import { MoveAttempt, type MoveContext } from "./move-attempt.ts";
 import { cleanUpTarget } from "./cleanup.ts";
-import { MOVE_ERROR_CHARS_MAX, MOVE_GIVE_UP_MS, MOVE_RETRY_MS, MOVE_SILENCE_MS } from "./limits.ts";
+import {
+  MOVE_ERROR_CHARS_MAX,
+  MOVE_GIVE_UP_MS,
+  MOVE_RETRY_MS,
+  MOVE_STALL_TIMEOUT_MS,
+} from "./limits.ts";
 import { groupIdOf, messageOf, type MovingVolume, movingVolumes, updateMoves } from "./moving.ts";
 import { markOldCopy, noVolumes } from "./nodes.ts";
 import { isInPlace } from "./writes.ts";
@@ -37,7 +42,7 @@ class VolumeReconciler implements LeaderReconciler {
     return `move ${names === undefined ? "a volume" : `volume ${names.join(", ")}`}`;
   }
 
-  concerns(id: string, { services }: Subject, view: View): boolean {
+  concerns(id: string, { services }: ExplainSubject, view: View): boolean {
     const users = this.#groups.get(id)?.volumes.flatMap((volume) => usersOf(view, volume.name));
     return users?.some(({ serviceId }) => services.some(({ id }) => id === serviceId)) ?? false;
   }
@@ -85,7 +90,7 @@ class VolumeReconciler implements LeaderReconciler {
     const { volumes, ended } = group;
     const unlink = forwardAbort(signal, ended);
     try {
-      const attempt = new Attempt(this.#context, await this.#countAttempt(volumes));
+      const attempt = new MoveAttempt(this.#context, await this.#countAttempt(volumes));
       await attempt.run(ended.signal);
     } catch (error) {
       if (!ended.signal.aborted) await this.#noteFailure(volumes, error).catch(() => undefined);
@@ -130,7 +135,7 @@ class VolumeReconciler implements LeaderReconciler {
     if (node === undefined || !hasMoved || (move.failover ?? move.restore) !== undefined) return;
     const departure = { sinceMs, to: nodeArgument(view, move.toNodeId) };
     try {
-      await withDeadline(clock, MOVE_SILENCE_MS, async (signal) =>
+      await withDeadline(clock, MOVE_STALL_TIMEOUT_MS, async (signal) =>
         markOldCopy(open(node, signal), name, departure),
       );
     } catch (error) {
@@ -147,7 +152,7 @@ function aftermathOf(view: View, volume: MovingVolume, isFinal: boolean): string
   if (partialImportId === move.id && move.restore !== undefined)
     return `. It had begun to replace data, but has deleted none. Restore a point of \`swarm-node volume history ${volume.name}\``;
   if (partialImportId === move.id)
-    return `. The old data may be gone. Node ${target} keeps volume ${stageName(move.id)}, which has the upload or the old data`;
+    return `. The old data may be gone. Node ${target} keeps volume ${stagingVolumeName(move.id)}, which has the upload or the old data`;
   if (isInPlace(volume)) return partialImportId === undefined ? ". The old data are unchanged" : "";
   // A target that cannot be reached keeps its copy. But its volume may also be an older one, so this does not advise deleting it.
   return isFinal ? "" : `. An incomplete copy may have stayed on node ${target}`;

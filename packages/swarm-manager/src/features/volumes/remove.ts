@@ -3,13 +3,13 @@ import type { Node, Transaction, View } from "@waggle/swarm-state";
 import { pathOfPin, storeIdOf, storeVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
-import { wasAssigned } from "../../planner/task-facts.ts";
+import { wasAssigned } from "../../planner/task-predicates.ts";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { requireObject } from "../../require.ts";
 import { isRestricted, refusal } from "../../rules/ownership.ts";
-import { foundStoresOf } from "../../rules/stores.ts";
+import { untrackedStoresOf } from "../../rules/copy-stores.ts";
 import { placeOf } from "../../rules/volume-advice.ts";
-import { namedNode, nodeNames } from "../../rules/words.ts";
+import { namedNode, nodeNames } from "../../rules/format.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { removeStore } from "./remove-store.ts";
 import { NO_STANDBY, withStandby } from "./standby/fields.ts";
@@ -36,7 +36,7 @@ export async function removeVolume(
 function allCopies(view: View, name: string): Node[] {
   const nodes = pathOfPin(name) === undefined ? nodesWith(view, name) : [];
   if (nodes.length === 0 && volumeNamed(view, name) === undefined) {
-    const [found] = foundStoresOf(view, name);
+    const [found] = untrackedStoresOf(view, name);
     const advice = found
       ? `. To delete its standby copy, run \`swarm-node volume rm ${storeVolumeName(found.storeId)}\``
       : "";

@@ -6,7 +6,7 @@ import type {
   VolumeCopies,
   VolumeStore,
 } from "@waggle/swarm-state";
-import { copyVolumes, stageName } from "@waggle/swarm-state/internal";
+import { copyVolumes, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { type ExportContext, type ExportedVolume, ExportError } from "./export-context.ts";
 import { EXPORT_NODES_MAX } from "./limits.ts";
 import { messageOf } from "./moving.ts";
@@ -31,7 +31,7 @@ interface Leftover {
 }
 
 /** A copy of some volumes from one instant, for one export. Call {@link remove} in the end. */
-export class Snapshot {
+export class ExportSnapshot {
   readonly #context: ExportContext;
   readonly #leftovers: Leftover[] = [];
 
@@ -73,10 +73,13 @@ export class Snapshot {
       throw new ExportError("conflict", `node ${hostnameOf(node)} cannot read its copy`);
     const stages = names.map((name) => ({ name, moveId: context.newId(), attempt: 0 }));
     for (const { moveId } of stages)
-      this.#leftovers.push({ node, remove: (later) => later.discard(stageName(moveId), moveId) });
+      this.#leftovers.push({
+        node,
+        remove: (later) => later.discard(stagingVolumeName(moveId), moveId),
+      });
     await copies.unpack(storeId, stages, () => context.progress("preparing the files"), options);
     for (const { name, moveId } of stages)
-      yield { name, node, isConsistent: true, archive: files.pack(stageName(moveId)) };
+      yield { name, node, isConsistent: true, archive: files.pack(stagingVolumeName(moveId)) };
   }
 
   /** Deletes the copy, also after the client has gone. Never rejects. */

@@ -1,5 +1,5 @@
 import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
-import { chooseCopyWay, stageName } from "@waggle/swarm-state/internal";
+import { chooseCopyMethod, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { failed, groupIdOf, type MovingVolume } from "./moving.ts";
 
 /** The context that a move attempt provides to a transfer. */
@@ -107,8 +107,8 @@ export class Transfer {
     const source = this.#context.open(move.source.nodeId);
     const target = this.#context.open(move.toNodeId);
     // An upload that is not a staging volume has come through the Engine. And an Engine cannot unpack all archives of GNU tar.
-    const targetFiles = this.#isImport ? undefined : await filesOf(target);
-    const sourceFiles = targetFiles === undefined ? undefined : await filesOf(source);
+    const targetFiles = this.#isImport ? undefined : await openFileAccess(target);
+    const sourceFiles = targetFiles === undefined ? undefined : await openFileAccess(source);
 
     await this.#context.enter("copying");
     const archive = this.#counted(sourceFiles?.pack(sourceName) ?? source.read(sourceName));
@@ -120,7 +120,7 @@ export class Transfer {
     this.#stage = targetFiles === undefined ? undefined : "complete";
 
     await this.#context.enter("verifying");
-    const copyName = targetFiles === undefined ? name : stageName(move.id);
+    const copyName = targetFiles === undefined ? name : stagingVolumeName(move.id);
     // Both nodes must compute the same kind of checksum.
     const sums =
       sourceFiles !== undefined && targetFiles !== undefined
@@ -174,7 +174,7 @@ export class Transfer {
 }
 
 /** Returns direct access to the node's volume files, or `undefined` if the node copies only through its Engine. */
-async function filesOf(access: VolumeAccess): Promise<VolumeFiles | undefined> {
-  const way = await chooseCopyWay(access);
+async function openFileAccess(access: VolumeAccess): Promise<VolumeFiles | undefined> {
+  const way = await chooseCopyMethod(access);
   return way.name === "engine" ? undefined : way.files;
 }

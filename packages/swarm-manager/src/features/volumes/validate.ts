@@ -3,13 +3,13 @@ import type { Node, View, Volume, VolumeRestore } from "@waggle/swarm-state";
 import { awaitedBackupOf } from "@waggle/swarm-state/internal";
 import { ControlError, precondition } from "../../errors.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
-import { isLive, mayStillRun } from "../../planner/task-facts.ts";
-import { doubtOf, offersVolumes } from "../../planner/volumes/filters.ts";
+import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
+import { blockedReasonOf, offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { allUsersOf, companionsOf } from "../../planner/volumes/users.ts";
+import { allUsersOf, companionsOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
-import { placeOf, waysOut } from "../../rules/volume-advice.ts";
-import { namedNode } from "../../rules/words.ts";
+import { placeOf, recoveryOptions } from "../../rules/volume-advice.ts";
+import { namedNode } from "../../rules/format.ts";
 import { failed, type MovingVolume } from "./moving.ts";
 
 export function notPinned(name: string): ControlError {
@@ -24,10 +24,10 @@ export function notPinned(name: string): ControlError {
 export function validateSource(view: View, volume: Volume): void {
   const refusal = (reason: string): Error =>
     precondition(
-      `volume ${volume.name} ${reason}. Nothing changed. The ways out: ${waysOut(view, volume).join(" ")}`,
+      `volume ${volume.name} ${reason}. Nothing changed. The ways out: ${recoveryOptions(view, volume).join(" ")}`,
     );
-  const doubt = doubtOf(volume);
-  if (doubt !== undefined) throw refusal(doubt);
+  const blockedReason = blockedReasonOf(volume);
+  if (blockedReason !== undefined) throw refusal(blockedReason);
   const node = view.get("node", volume.nodeId);
   if (node === undefined || node.status.state === "down")
     throw refusal(`is on ${placeOf(view, volume.nodeId)}`);

@@ -2,20 +2,20 @@ import { hasEnded, replicaKey, STACK_LABEL, volumeNamed } from "@waggle/swarm-st
 import type { Labels, Node, Service, Task, View, Volume } from "@waggle/swarm-state";
 import { mountedKey, pathOfPin, volumeId, taskReasonOf } from "@waggle/swarm-state/internal";
 import { byAge, type ReplicaName } from "../../planner/replicas.ts";
-import { isLive } from "../../planner/task-facts.ts";
+import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
-import { createGroupNamer } from "../../planner/volumes/users.ts";
+import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { standbyOf } from "../../rules/standby.ts";
-import { foundStoresOf } from "../../rules/stores.ts";
+import { untrackedStoresOf } from "../../rules/copy-stores.ts";
 import type { VolumeListRequest, VolumeView, WaitingTask } from "./api.ts";
-import type { Asker } from "./measure.ts";
+import type { MeasureContext } from "./measure.ts";
 import { withMeasuredCopies } from "./measured-copies.ts";
 
 export async function listVolumes(
-  asker: Asker,
+  context: MeasureContext,
   view: View,
   { all = false, withSizes = false, stack }: VolumeListRequest = {},
 ): Promise<VolumeView[]> {
@@ -23,21 +23,21 @@ export async function listVolumes(
     view.byName("service", name)?.spec.labels[STACK_LABEL] === stack;
   const groupNameOf = createGroupNamer(view);
   const pinned = Array.from(view.list("volume"), (volume) =>
-    volumeView(asker, view, volume, groupNameOf),
+    volumeView(context, view, volume, groupNameOf),
   );
   const listed = [...pinned.filter(isWorthListing), ...unpinnedVolumes(view, { all })];
   const views = listed.filter(({ services }) => stack === undefined || services.some(isOfStack));
-  return withSizes ? withMeasuredCopies(asker, view, views) : views;
+  return withSizes ? withMeasuredCopies(context, view, views) : views;
 }
 
 export function volumeView(
-  { clock }: Asker,
+  { clock }: MeasureContext,
   view: View,
   volume: Volume,
   groupNameOf: (volume: Volume) => string = createGroupNamer(view),
 ): VolumeView {
   const services = servicesOf(view, volume.name);
-  const otherStores = [...(volume.standby?.earlier ?? []), ...foundStoresOf(view, volume.name)];
+  const otherStores = [...(volume.standby?.earlier ?? []), ...untrackedStoresOf(view, volume.name)];
   return {
     volume,
     group: volume.nodeId === "" ? undefined : groupNameOf(volume),

@@ -6,13 +6,13 @@ import {
   volumeNamed,
 } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
-import { causeToLeave, isLive, wasAssigned } from "../../planner/task-facts.ts";
+import { causeToLeave, isLive, wasAssigned } from "../../planner/task-predicates.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import { usersOf } from "../../planner/volumes/pins.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
 
 /** Stops the tasks that use the volume, also those that could stay when their node returns. The orchestrator replaces them. */
-export function stopUsers(tx: Transaction, name: string): void {
+export function stopConsumers(tx: Transaction, name: string): void {
   for (const task of usersOf(tx, name)) {
     if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
     if (!isLive(task) || !wasAssigned(task) || hasEnded(task)) continue;

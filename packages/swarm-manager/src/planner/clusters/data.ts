@@ -2,7 +2,7 @@ import type { Annotations, View, Volume } from "@waggle/swarm-state";
 import { groupBy } from "../../internal/maps.ts";
 import { keptVolumesFor } from "../volumes/own-data.ts";
 import { pinnedVolumesOf } from "../volumes/pins.ts";
-import { allUsersOf } from "../volumes/users.ts";
+import { allUsersOf } from "../volumes/consumers.ts";
 import { clusterOfService, latestContentOf } from "./lookup.ts";
 import { replicasOf } from "./recognise.ts";
 

@@ -4,7 +4,7 @@ import type { Stack, Task, View } from "@waggle/swarm-state";
 import { isPaused } from "@waggle/swarm-state/internal";
 import { MEMBER_REPORT_WAIT_MS, NEW_MEMBER_WAIT_MS, UNCHECKED_MEMBER_WAIT_MS } from "../limits.ts";
 import { groupReplicas, isPresent } from "../replicas.ts";
-import { mayStillRun } from "../task-facts.ts";
+import { mayStillRun } from "../task-predicates.ts";
 import { clusterOfService, stackOf } from "./lookup.ts";
 import { replicasOf } from "./recognise.ts";
 

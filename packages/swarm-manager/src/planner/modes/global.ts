@@ -1,10 +1,10 @@
 import type { Node, Service, View } from "@waggle/swarm-state";
 import { missingCapability } from "../capabilities.ts";
-import { hindranceOn } from "../hindrance.ts";
+import { blockingConditionOn } from "../node-conditions.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { type Replica, toReplica } from "../replicas.ts";
-import { isTaskDirty } from "../task-dirt.ts";
-import { hostPortsOf, isHeld } from "../task-facts.ts";
+import { isTaskDirty } from "../dirty-tasks.ts";
+import { hostPortsOf, isHeld } from "../task-predicates.ts";
 import { networksOf } from "../task-networks.ts";
 import { decideInRun, type Decision, type Mode } from "./mode.ts";
 
@@ -45,7 +45,7 @@ function decideOnNode(view: View, service: Service, replica: Replica): Decision 
   if (!isWanted(node, service)) return "stop";
   const { task: spec } = service.spec;
   // A new task could not start. An update passes the node, and comes back to it later.
-  if (hindranceOn(node, spec, networksOf(spec, service)) !== undefined) return "keep";
+  if (blockingConditionOn(node, spec, networksOf(spec, service)) !== undefined) return "keep";
   const task = { spec, hostPorts: hostPortsOf(service.spec) };
   if (missingCapability(node, task, service, view) === undefined) return "run";
   // A Docker Engine is unavailable for a moment during its upgrade. Keep its tasks, unless they are outdated.

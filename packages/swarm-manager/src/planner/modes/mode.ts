@@ -1,7 +1,7 @@
 import { hasEnded, type Service, type View } from "@waggle/swarm-state";
 import { isResult, type Replica } from "../replicas.ts";
 import { isFinished } from "../restart-policy.ts";
-import { mustLeaveNode } from "../task-facts.ts";
+import { mustLeaveNode } from "../task-predicates.ts";
 
 /**
  * What to do with a replica:

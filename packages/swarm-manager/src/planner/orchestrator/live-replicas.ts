@@ -1,6 +1,6 @@
 import type { Task } from "@waggle/swarm-state";
 import { addCount, getOrInsert } from "../../internal/maps.ts";
-import { isLive } from "../task-facts.ts";
+import { isLive } from "../task-predicates.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 
 /** A rank is the slot, plus this number if the task does not run. */

@@ -18,7 +18,7 @@ import {
 } from "../replicas.ts";
 import type { Replica, ReplicaName } from "../replicas.ts";
 import { hasReturned, settleReturned } from "../returned-tasks.ts";
-import { causeToLeave, isLive, mustLeaveNode } from "../task-facts.ts";
+import { causeToLeave, isLive, mustLeaveNode } from "../task-predicates.ts";
 import { SteadyServices } from "./steady-services.ts";
 
 /** Options of {@link createOrchestrator}. */
@@ -166,19 +166,19 @@ interface PlanContext extends Omit<ServiceContext, "service"> {
 function planService(context: PlanContext, id: string): void {
   const { view, out } = context;
   context.steady.forget(id);
-  if (!out.hasRoomFor({ kind: "service", id })) return;
+  if (!out.hasBudgetFor({ kind: "service", id })) return;
   const tasks = view.tasksOfService(id);
   const service = view.get("service", id);
   if (service === undefined) {
     for (const task of tasks) {
-      if (!out.hasRoomFor({ kind: "service", id })) return;
+      if (!out.hasBudgetFor({ kind: "service", id })) return;
       remove(out, task);
     }
     return;
   }
   const decisions = modeOf(service).decideAll(view, service, groupReplicas(service, tasks));
   for (const [replica, decision] of decisions) {
-    if (!out.hasRoomFor(service)) return;
+    if (!out.hasBudgetFor(service)) return;
     applyDecision({ ...context, service }, replica, decision);
   }
   const kept = decisions.filter(([, decision]) => decision === "run");
@@ -194,7 +194,7 @@ function startNext(context: PlanContext, changed: readonly DecidedReplica[]): vo
   for (const [service, decided] of groupBy(ofJobs, (each) => each.service)) {
     const replicas = decided.map(({ replica }) => replica);
     for (const replica of modeOf(service).startNext?.(context.view, service, replicas) ?? []) {
-      if (!context.out.hasRoomFor(service)) return;
+      if (!context.out.hasBudgetFor(service)) return;
       applyDecision({ ...context, service }, replica, "run");
     }
   }

@@ -1,7 +1,7 @@
 import type { Task, View } from "@waggle/swarm-state";
 import { COUNTED_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { LiveReplicas } from "./live-replicas.ts";
-import { isLive } from "../task-facts.ts";
+import { isLive } from "../task-predicates.ts";
 
 /** Counts the replicas of a large replicated service over several plans. */
 export class ReplicaCounter {

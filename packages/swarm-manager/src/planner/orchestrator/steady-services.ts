@@ -19,7 +19,7 @@ interface Steady {
 }
 
 /** The slots that scaling a service changes. */
-export interface Scaling {
+export interface ScalingSlots {
   readonly added: readonly number[];
   readonly removed: readonly number[];
   /** Slots whose task may have waited for a deleted one. */
@@ -27,12 +27,12 @@ export interface Scaling {
 }
 
 /** A step in counting the replicas of a large service. */
-export interface Counting extends Scaling {
+export interface CountingStep extends ScalingSlots {
   /** The tasks that were read. */
   readonly tasks: readonly Task[];
 }
 
-const NO_SCALING: Scaling = { added: [], removed: [], waiting: [] };
+const NO_SCALING: ScalingSlots = { added: [], removed: [], waiting: [] };
 
 /**
  * Replicated services that have as many replicas as they should. When such a service is scaled, only the added or removed
@@ -46,7 +46,7 @@ export class SteadyServices {
   readonly #counters = new Map<string, ReplicaCounter>();
   readonly #unfinished = new Set<string>();
   /** Slots that the current plan may still change. */
-  #room = NEW_TASKS_PER_PLAN_MAX;
+  #budget = NEW_TASKS_PER_PLAN_MAX;
 
   /** Services with more slots to change than earlier plans had budget for. The tasks of those plans cause the next one. */
   get unfinished(): ReadonlySet<string> {
@@ -60,7 +60,7 @@ export class SteadyServices {
 
   /** Updates the tables from the changes. Call it at the start of each plan. */
   refresh(view: View, changed: ChangedIds | undefined): void {
-    this.#room = NEW_TASKS_PER_PLAN_MAX;
+    this.#budget = NEW_TASKS_PER_PLAN_MAX;
     if (changed === undefined || changed.portion?.isFirst === true)
       for (const each of [this.#services, this.#live, this.#counters, this.#unfinished])
         each.clear();
@@ -106,7 +106,7 @@ export class SteadyServices {
    * Reads the next tasks of a large service that is not known yet. The caller checks them one by one. With the last ones come
    * the slots to add or remove. `undefined` if this is no such service, or if all replicas must be checked together.
    */
-  count(view: View, { id, spec: { mode } }: Service): Counting | undefined {
+  count(view: View, { id, spec: { mode } }: Service): CountingStep | undefined {
     if (mode.type !== "replicated" || this.#services.has(id) || this.#live.has(id))
       return undefined;
     if (view.countBy("task", "service", id) <= COUNTED_TASKS_PER_PLAN_MAX) return undefined;
@@ -128,7 +128,7 @@ export class SteadyServices {
    * The slots that an update of the service adds or removes, as many as the plan has budget for. `undefined` if all replicas
    * must be checked.
    */
-  scale({ id, spec: { mode } }: Service, changed: ChangedIds): Scaling | undefined {
+  scale({ id, spec: { mode } }: Service, changed: ChangedIds): ScalingSlots | undefined {
     const known = this.#services.get(id);
     if (known === undefined || known.awaited.size > 0 || mode.type !== "replicated")
       return undefined;
@@ -140,13 +140,13 @@ export class SteadyServices {
     return slots && { ...slots, waiting };
   }
 
-  #resize(id: string, known: Steady, wanted: number): Omit<Scaling, "waiting"> | undefined {
+  #resize(id: string, known: Steady, wanted: number): Omit<ScalingSlots, "waiting"> | undefined {
     const live = this.#exactTable(id, known);
     const isDown = wanted < known.replicas;
     const hasGaps = isDown || known.hasGaps;
     if (hasGaps && live === undefined) return undefined;
-    const count = Math.min(Math.abs(wanted - known.replicas), this.#room);
-    this.#room -= count;
+    const count = Math.min(Math.abs(wanted - known.replicas), this.#budget);
+    this.#budget -= count;
     const replicas = known.replicas + (isDown ? -count : count);
     if (replicas === wanted) this.#unfinished.delete(id);
     else this.#unfinished.add(id);

@@ -7,7 +7,7 @@ import type { PlanBuilder } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { byAge } from "../replicas.ts";
 import { predecessorOf } from "../successors.ts";
-import { isActive, isAvailable, isLive } from "../task-facts.ts";
+import { isActive, isAvailable, isLive } from "../task-predicates.ts";
 import { hasOverlay, isInNetwork } from "../task-networks.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { hasEnded, type Task, type View } from "@waggle/swarm-state";
 import { indexedView } from "@waggle/swarm-state/internal";
-import { AddressBook } from "../address-book.ts";
+import { AddressAllocator } from "../address-allocator.ts";
 import { claimUnits } from "../generic-resources.ts";
 import {
   FAULTY_NODE_FAILURES_MIN,
@@ -14,7 +14,7 @@ import { createPlanBuilder, type PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
 import { RecentAddresses } from "../recent-addresses.ts";
 import { predecessorOf } from "../successors.ts";
-import { isLive, isUnassigned } from "../task-facts.ts";
+import { isLive, isUnassigned } from "../task-predicates.ts";
 import { hasOverlay, isInNetwork, networksOf } from "../task-networks.ts";
 import { relayFieldsOf } from "../task-relay.ts";
 import { PinWriter, requiredFieldsOf } from "../volumes/pin-writer.ts";
@@ -23,7 +23,7 @@ import { DueGroups } from "./due-groups.ts";
 import { evictTasks } from "./evict-tasks.ts";
 import { groupsOfNewTasks, withAssignments } from "./new-tasks.ts";
 import { createPlacementTree, type NodeChooser } from "./placement-tree.ts";
-import { PlanRoom } from "./plan-room.ts";
+import { PlanBudget } from "./plan-budget.ts";
 import { RecentFailures } from "./recent-failures.ts";
 import { countStaying, type TaskCount } from "./staying-tasks.ts";
 import { UsageTable } from "./usage-table.ts";
@@ -77,7 +77,7 @@ export function createScheduler(): Planner {
       if (!usage.isComplete) return out.build();
       if (changed !== undefined && !mayMatter(view, changed)) return out.build();
       for (const changedNode of usage.changedNodes(changed)) evictTasks(view, out, changedNode);
-      const book = new AddressBook(view, nowMs, recent);
+      const book = new AddressAllocator(view, nowMs, recent);
       const context = { view, out, usage, book, failures, pins, pinWriter };
       checkSingleTasks(
         context,
@@ -97,7 +97,7 @@ export function createScheduler(): Planner {
       usage.update(view, changed);
       const out = createPlanBuilder(name, nowMs);
       const pins = new VolumePins(view);
-      const book = new AddressBook(view, nowMs, recent);
+      const book = new AddressAllocator(view, nowMs, recent);
       const pinWriter = new PinWriter(pins, out);
       try {
         placeGroups({ view, out, usage, book, failures, pins, pinWriter }, groups);
@@ -126,7 +126,7 @@ interface PlacementContext {
   readonly view: View;
   readonly out: PlanBuilder;
   readonly usage: UsageTable;
-  readonly book: AddressBook;
+  readonly book: AddressAllocator;
   readonly pins: VolumePins;
   readonly pinWriter: PinWriter;
   /** The recent failures of deleted tasks. */
@@ -135,10 +135,10 @@ interface PlacementContext {
 
 function checkSingleTasks(context: PlacementContext, waiting: WaitingTasks, max: number): void {
   const { out } = context;
-  const room = new PlanRoom(out, max);
+  const budget = new PlanBudget(out, max);
   for (const task of waiting.due()) {
-    if (!room.isLeftFor(task)) return;
-    room.use();
+    if (!budget.isLeftFor(task)) return;
+    budget.use();
     waiting.checked(task);
     if (isLive(task)) placeOnOwnNode(context, task);
     else close(out, task);
@@ -175,7 +175,7 @@ function takeOldPlace(context: PlacementContext, task: Task, filters: NodeFilter
 }
 
 /** A group with tasks that fit on no node. */
-interface Misfit {
+interface UnschedulableGroup {
   readonly group: WaitingGroup;
   readonly rejection: Rejection;
   /** Its other tasks, which this plan assigns. */
@@ -184,20 +184,22 @@ interface Misfit {
 
 /** Places the waiting groups. Errors are written last, and those of small groups first. So a large group that cannot be placed delays no other. */
 function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[]): void {
-  const room = new PlanRoom(context.out, NEW_TASKS_PER_PLAN_MAX);
-  const misfits: Misfit[] = [];
+  const budget = new PlanBudget(context.out, NEW_TASKS_PER_PLAN_MAX);
+  const unschedulableGroups: UnschedulableGroup[] = [];
   for (const group of groups) {
     const sample = group.oldest();
     if (sample === undefined) continue;
-    if (!room.isLeftFor(sample)) return;
-    const misfit = placeGroup(context, group, { sample, room });
-    if (misfit !== undefined) misfits.push(misfit);
+    if (!budget.isLeftFor(sample)) return;
+    const unschedulable = placeGroup(context, group, { sample, room: budget });
+    if (unschedulable !== undefined) unschedulableGroups.push(unschedulable);
   }
-  for (const { group, rejection, placed } of misfits.sort((a, b) => a.group.size - b.group.size))
+  for (const { group, rejection, placed } of unschedulableGroups.sort(
+    (a, b) => a.group.size - b.group.size,
+  ))
     for (const task of group.withOtherError(rejection.error)) {
       if (placed.has(task)) continue;
-      if (!room.isLeftFor(task)) return;
-      room.use();
+      if (!budget.isLeftFor(task)) return;
+      budget.use();
       keepWaiting(context.out, task, rejection);
     }
 }
@@ -206,16 +208,16 @@ function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[])
 function placeGroup(
   context: PlacementContext,
   group: WaitingGroup,
-  { sample, room }: { readonly sample: Task; readonly room: PlanRoom },
-): Misfit | undefined {
+  { sample, room: budget }: { readonly sample: Task; readonly room: PlanBudget },
+): UnschedulableGroup | undefined {
   const service = context.view.get("service", sample.serviceId);
   const filters = createNodeFilters(sample, service, context.book, context.pins);
-  const count = Math.min(group.size, room.left);
+  const count = Math.min(group.size, budget.left);
   const tasksOn = countStaying(context.view, group, count, context.usage.planned);
   const chooser = createChooser(context, sample, filters, { count, tasksOn });
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {
-    if (!room.isLeftFor(task)) break;
+    if (!budget.isLeftFor(task)) break;
     if (!takeOldPlace(context, task, filters) && !placeOne(context, task, chooser)) {
       const rejection = filters.explainNoNode(context.usage.nodes());
       const { error } = rejection;
@@ -223,7 +225,7 @@ function placeGroup(
       if (task.status.error === error) context.out.addReason(task.id, error);
       return { group, placed, rejection };
     }
-    room.use();
+    budget.use();
     placed.add(task);
   }
   return undefined;

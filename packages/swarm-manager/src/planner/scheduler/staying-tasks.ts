@@ -3,7 +3,7 @@ import { addCount } from "../../internal/maps.ts";
 import { dataOfMembers, homeOfMember } from "../clusters/data.ts";
 import { clusterOfService, latestContentOf, possibleSeriesOf } from "../clusters/lookup.ts";
 import type { UsedNode } from "../node-usage.ts";
-import { isLive, wasAssigned } from "../task-facts.ts";
+import { isLive, wasAssigned } from "../task-predicates.ts";
 import { phaseOf } from "../updater/update-progress.ts";
 import type { WaitingGroup } from "./waiting-group.ts";
 

@@ -3,7 +3,7 @@ import { localSourcesOf, taskReasonOf } from "@waggle/swarm-state/internal";
 import { addTo, deleteFrom, getOrInsert } from "../../internal/maps.ts";
 import { versionKey } from "../node-usage.ts";
 import type { ChangedIds } from "../planner.ts";
-import { isLive, isUnassigned } from "../task-facts.ts";
+import { isLive, isUnassigned } from "../task-predicates.ts";
 import { hasOwnData } from "../volumes/own-data.ts";
 import { WaitingGroup } from "./waiting-group.ts";
 

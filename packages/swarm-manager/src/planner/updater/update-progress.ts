@@ -4,8 +4,8 @@ import { wasInterrupted } from "@waggle/swarm-state/internal";
 import { modeOf } from "../modes/mode-of.ts";
 import type { Replica } from "../replicas.ts";
 import { endedByItself, hasDoneSetUp, isAtFault } from "../restart-policy.ts";
-import { isTaskDirty } from "../task-dirt.ts";
-import { hostPortsOf, isLive } from "../task-facts.ts";
+import { isTaskDirty } from "../dirty-tasks.ts";
+import { hostPortsOf, isLive } from "../task-predicates.ts";
 
 /** The current activity. `paused`: an update or rollback waits for the user. */
 export type UpdatePhase = "idle" | "updating" | "rolling-back" | "paused";

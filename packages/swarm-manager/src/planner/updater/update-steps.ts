@@ -10,21 +10,21 @@ import type {
 import { deepEqual } from "../../internal/deep-equal.ts";
 import { failureOf, ifStorable, originOf } from "../causes.ts";
 import { clusterOfService } from "../clusters/lookup.ts";
-import { turnAtMs } from "../clusters/turn.ts";
+import { disruptionAllowedAtMs } from "../clusters/disruption-budget.ts";
 import { START_FIRST_WAIT_MS } from "../limits.ts";
 import { createTask } from "../new-task.ts";
-import { isCrowdedOut, lacksRoom } from "../node-filters.ts";
+import { isCrowdedOut, lacksCapacity } from "../node-filters.ts";
 import { onlyIf, type ServiceContext } from "../plan-builder.ts";
 import { shutDown } from "../replica-tasks.ts";
 import { describeReplica } from "../replicas.ts";
 import { endedByItself } from "../restart-policy.ts";
 import { predecessorOf, preparesFirst, stopsFirst } from "../successors.ts";
-import { hasSameSpec } from "../task-dirt.ts";
-import { mayStillRun } from "../task-facts.ts";
+import { hasSameSpec } from "../dirty-tasks.ts";
+import { mayStillRun } from "../task-predicates.ts";
 import { prepareRollback } from "./rollback.ts";
 import { settledAtMs, verifiedAtMs } from "./update-progress.ts";
 import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
-import { TURNS, UpdateTracker } from "./update-tracker.ts";
+import { UPDATE_PRIORITIES, UpdateTracker } from "./update-tracker.ts";
 
 /** Plans the next step of a service's update. The tracker must have read all tasks. */
 export function continueUpdate(context: ServiceContext, tracker: UpdateTracker): void {
@@ -56,7 +56,7 @@ function mergeTasks(
   const { config } = tracker;
   let isMerging = false;
   for (const { replica, clean } of tracker.mixed(context.view)) {
-    if (!context.out.hasRoomFor(context.service)) return true;
+    if (!context.out.hasBudgetFor(context.service)) return true;
     if (replica.live.length === 0 || (clean.length === 0 && phase !== "paused")) continue;
     const keep = furthest(clean.length > 0 ? clean : replica.live);
     const waits = oldTaskStays(context, keep, config);
@@ -82,10 +82,10 @@ function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConf
   // After that time, the new task has waited in vain for a place beside the old one.
   const placeAtMs = task.createdAtMs + START_FIRST_WAIT_MS;
   if (predecessorOf(context.view, task) !== undefined) {
-    const turnMs = turnAtMs(context.view, context.service, task);
-    if (turnMs === Infinity || isAhead(turnMs)) return true;
+    const allowedAtMs = disruptionAllowedAtMs(context.view, context.service, task);
+    if (allowedAtMs === Infinity || isAhead(allowedAtMs)) return true;
     if (state === "ready") return isAhead(task.startAfterMs ?? 0);
-    return !lacksRoom(task) || isAhead(placeAtMs);
+    return !lacksCapacity(task) || isAhead(placeAtMs);
   }
   if (order === "stop-first" || state === "running") return false;
   return !isCrowdedOut(task) || isAhead(placeAtMs);
@@ -125,11 +125,11 @@ function advance(context: ServiceContext, tracker: UpdateTracker): void {
     }
   // The missing members of a cluster may need each other to become healthy.
   const startsAllIdle = clusterOfService(view, service.spec) !== undefined;
-  for (const turn of TURNS)
-    for (const replica of tracker.outdated(view, turn)) {
+  for (const priority of UPDATE_PRIORITIES)
+    for (const replica of tracker.outdated(view, priority)) {
       // If a replica's new task failed while the old one still runs, the next attempt does not count for `parallelism`.
-      if (turn !== "retry" && free-- <= 0 && !(turn === "idle" && startsAllIdle)) return;
-      if (!out.hasRoomFor(service)) return;
+      if (priority !== "retry" && free-- <= 0 && !(priority === "idle" && startsAllIdle)) return;
+      if (!out.hasBudgetFor(service)) return;
       replace(context, replica);
     }
 }

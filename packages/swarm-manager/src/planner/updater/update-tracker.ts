@@ -2,7 +2,7 @@ import type { Service, Task, UpdateConfig, View } from "@waggle/swarm-state";
 import { keyInService, readReplica } from "../replicas.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../limits.ts";
 import { endedByItself } from "../restart-policy.ts";
-import { isOutdated } from "../task-dirt.ts";
+import { isOutdated } from "../dirty-tasks.ts";
 import {
   classifyReplica,
   firstEnded,
@@ -18,8 +18,8 @@ import type { UpdatedReplica, UpdatePhase } from "./update-progress.ts";
 type Key = number | string;
 
 /** The order in which outdated replicas are updated. */
-export const TURNS = ["retry", "idle", "serving"] as const;
-export type Turn = (typeof TURNS)[number];
+export const UPDATE_PRIORITIES = ["retry", "idle", "serving"] as const;
+export type UpdatePriority = (typeof UPDATE_PRIORITIES)[number];
 
 /**
  * The progress of one service's update. Keeps a few facts on each replica, so that a changed task costs the same in large
@@ -32,7 +32,7 @@ export class UpdateTracker {
   #lastRead: string | undefined = "";
   /** All replicas with a task that counts. */
   readonly #known = new Set<Key>();
-  readonly #outdated: Record<Turn, Set<Key>> = {
+  readonly #outdated: Record<UpdatePriority, Set<Key>> = {
     retry: new Set(),
     idle: new Set(),
     serving: new Set(),
@@ -62,15 +62,16 @@ export class UpdateTracker {
   /** Reads the next tasks of the service. Returns whether all are read. */
   read(view: View): boolean {
     if (this.#lastRead === undefined) return true;
-    let room = UPDATE_TASKS_PER_PLAN_MAX;
+    let budget = UPDATE_TASKS_PER_PLAN_MAX;
     for (const task of view.tasksOfService(this.#service.id, this.#lastRead)) {
-      if (room-- === 0) return false;
+      if (budget-- === 0) return false;
       this.#lastRead = task.id;
       const key = keyInService(task);
       if (!this.#known.has(key)) this.#add(view, key);
     }
     this.#lastRead = undefined;
-    for (const turn of TURNS) this.#outdated[turn] = sorted(this.#outdated[turn]);
+    for (const priority of UPDATE_PRIORITIES)
+      this.#outdated[priority] = sorted(this.#outdated[priority]);
     return true;
   }
 
@@ -98,7 +99,7 @@ export class UpdateTracker {
 
   /** Number of replicas that still have to be updated. */
   get outdatedCount(): number {
-    return TURNS.reduce((sum, turn) => sum + this.#outdated[turn].size, 0);
+    return UPDATE_PRIORITIES.reduce((sum, priority) => sum + this.#outdated[priority].size, 0);
   }
 
   /** Call it when a task has changed, and when its node has. */
@@ -109,8 +110,8 @@ export class UpdateTracker {
   }
 
   /** Outdated replicas, in the order in which they are updated. */
-  outdated(view: View, turn: Turn): Iterable<UpdatedReplica> {
-    return this.#read(view, this.#outdated[turn]);
+  outdated(view: View, priority: UpdatePriority): Iterable<UpdatedReplica> {
+    return this.#read(view, this.#outdated[priority]);
   }
 
   /** Replicas with several live tasks, or with tasks that lack the current version. */
@@ -164,7 +165,7 @@ export class UpdateTracker {
     const failed = firstEnded(made.filter((task) => hasFailed(task, this.config)));
     if (failed !== undefined) this.#failed.set(key, failed);
     if (!isUpdatable) return;
-    if (clean.length === 0) this.#outdated[turnOf(updated)].add(key);
+    if (clean.length === 0) this.#outdated[priorityOf(updated)].add(key);
     // Whether the update delay is over depends on the time.
     if (isBusy(updated, this.config, -Infinity)) this.#busy.add(key);
     const timeMs = settledAtMs(updated);
@@ -197,7 +198,7 @@ function classify(view: View, service: Service, key: Key): UpdatedReplica | unde
 }
 
 /** Returns a replica's update priority. Replicas without a running task are updated first, since this interrupts nothing. */
-function turnOf({ replica, made }: UpdatedReplica): Turn {
+function priorityOf({ replica, made }: UpdatedReplica): UpdatePriority {
   if (made.some(endedByItself)) return "retry";
   return replica.live.some((task) => task.status.state === "running") ? "serving" : "idle";
 }

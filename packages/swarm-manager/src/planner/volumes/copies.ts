@@ -3,12 +3,12 @@ import { conditionsOf, isReportedVolume } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../placement.ts";
 
 /** A volume as one node reports it. */
-export interface Copy extends NodeVolume {
+export interface ReportedCopy extends NodeVolume {
   readonly node: Node;
 }
 
 /** The nodes that have a volume of this name. A node that is down counts with its last report. */
-export function copiesOf(view: View, name: string): Copy[] {
+export function copiesOf(view: View, name: string): ReportedCopy[] {
   return [...view.listBy("node", "volume", name)]
     .flatMap((node) => {
       const volume = node.description?.engine.volumes?.items.find((each) => each.name === name);
@@ -18,15 +18,15 @@ export function copiesOf(view: View, name: string): Copy[] {
 }
 
 /** Whether the copies may have different data. They do not if a driver has the data, or their nodes share an Engine. */
-export function mayDiffer(copies: readonly Copy[]): boolean {
+export function mayDiffer(copies: readonly ReportedCopy[]): boolean {
   return new Set(copies.map(({ isMounted, identity }) => isMounted ?? identity)).size > 1;
 }
 
 /** The copies on the nodes that meet the constraints, if they may differ. A task then waits until the user chooses one. */
-export function rivalCopies(
-  copies: readonly Copy[] | undefined,
+export function conflictingCopies(
+  copies: readonly ReportedCopy[] | undefined,
   spec: TaskSpec,
-): Copy[] | undefined {
+): ReportedCopy[] | undefined {
   const allowed = copies?.filter(({ node }) => meetsConstraints(node, spec)) ?? [];
   return mayDiffer(allowed) ? allowed : undefined;
 }

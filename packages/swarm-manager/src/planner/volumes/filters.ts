@@ -9,11 +9,11 @@ import {
 } from "@waggle/swarm-state/internal";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
-import { isStopping, mayStillRun } from "../task-facts.ts";
-import { copiesOf, rivalCopies, wouldReport } from "./copies.ts";
+import { isStopping, mayStillRun } from "../task-predicates.ts";
+import { copiesOf, conflictingCopies, wouldReport } from "./copies.ts";
 import { isBlocked, type VolumePins } from "./pins.ts";
 import { afterRelease } from "./released.ts";
-import { sharerFilters } from "./sharers.ts";
+import { sharerFilters } from "./shared-volumes.ts";
 
 /** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
 export function offersVolumes(node: Node | undefined): boolean {
@@ -52,7 +52,7 @@ export function volumeFilters(
 }
 
 /** Why no task may start with the volume's data, to follow its name. `undefined` if tasks may. */
-export function doubtOf(
+export function blockedReasonOf(
   volume: Pick<Volume, "partialImportId" | "newerNodeId">,
 ): string | undefined {
   if ((volume.newerNodeId ?? unconfirmedSince(volume)) !== undefined)
@@ -66,10 +66,11 @@ function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   const home = pins.homeOf(name);
   if (isBlocked(home) || home.partialImportId !== undefined) {
     const state =
-      (home.move ? undefined : doubtOf(volumeNamed(pins.view, name) ?? home)) ?? "is moving";
+      (home.move ? undefined : blockedReasonOf(volumeNamed(pins.view, name) ?? home)) ??
+      "is moving";
     return onNoNode(`volume ${name} ${state}`);
   }
-  if (rivalCopies(home.copies, task.spec) !== undefined)
+  if (conflictingCopies(home.copies, task.spec) !== undefined)
     return onNoNode(`volume ${name} has several copies`);
   return {
     name: "volume",

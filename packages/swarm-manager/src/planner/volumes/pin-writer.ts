@@ -12,13 +12,13 @@ import {
 } from "@waggle/swarm-state/internal";
 import type { PlanBuilder } from "../plan-builder.ts";
 import type { ChangedIds } from "../planner.ts";
-import { isLive, wasAssigned } from "../task-facts.ts";
+import { isLive, wasAssigned } from "../task-predicates.ts";
 import { keepsOwnData } from "./own-data.ts";
 import { ownershipOf } from "./ownership.ts";
 import { isBlocked, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 
 /** The volume pins that a task's assignment relies on or creates. */
-export interface Claim {
+export interface VolumeClaim {
   /** The value of `Task.requiredVolumes`. */
   readonly required: readonly string[] | undefined;
   /** Whether the pins that the assignment relies on are stored, and no move keeps the task from starting. */
@@ -57,7 +57,7 @@ export class PinWriter {
   }
 
   /** Claims the task's volumes on a node. Returns `undefined` if no pin concerns the task. */
-  claim(task: Task, service: Service | undefined, { id: nodeId }: Node): Claim | undefined {
+  claim(task: Task, service: Service | undefined, { id: nodeId }: Node): VolumeClaim | undefined {
     const pins = this.#pins;
     const names = pins.namesOf(task, service);
     const external = externalSourcesOf(task.spec);

@@ -16,8 +16,8 @@ import {
   VOLUMES_SINCE,
 } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
-import { isLive, wasAssigned } from "../task-facts.ts";
-import { copiesOf, type Copy } from "./copies.ts";
+import { isLive, wasAssigned } from "../task-predicates.ts";
+import { copiesOf, type ReportedCopy } from "./copies.ts";
 import { keepsOwnData } from "./own-data.ts";
 
 type WithSpec = Pick<Service, "spec">;
@@ -70,13 +70,13 @@ export function isBlocked({ move }: Pick<Volume, "move">): boolean {
 }
 
 /** Where the data of a volume or path are. */
-export interface Home extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
+export interface VolumeLocation extends Pick<Volume, "isCreated" | "move" | "partialImportId"> {
   /** One node; none for a new volume; several if it has no pin, and its replicas have data of their own. */
   readonly nodeIds: readonly string[];
   /** Whether a pin is stored. If not, `nodeIds` follows from the tasks, or from the reports of the nodes. */
   readonly isPinned: boolean;
   /** The conflicting copies, if several nodes report the volume, and nothing shows which copy counts. `nodeIds` is empty then. */
-  readonly copies?: readonly Copy[] | undefined;
+  readonly copies?: readonly ReportedCopy[] | undefined;
 }
 
 /** A pin that a plan writes. */
@@ -85,14 +85,14 @@ export type Pin = Pick<Volume, "name" | "nodeId" | "isCreated" | "owner" | "repl
 /** Looks up which nodes store each volume in one state, including the pins of the current plan. */
 export class VolumePins {
   readonly view: View;
-  readonly #homes = new Map<string, Home>();
+  readonly #homes = new Map<string, VolumeLocation>();
   readonly #planned = new Map<string, Pin>();
 
   constructor(view: View) {
     this.view = view;
   }
 
-  homeOf(name: string): Home {
+  homeOf(name: string): VolumeLocation {
     return getOrInsert(this.#homes, name, () => readHome(this.view, name));
   }
 
@@ -144,7 +144,7 @@ export class VolumePins {
   }
 }
 
-function readHome(view: View, name: string): Home {
+function readHome(view: View, name: string): VolumeLocation {
   const volume = volumeNamed(view, name);
   const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
   if (volume !== undefined && holds(view, volume))
@@ -160,7 +160,7 @@ function readHome(view: View, name: string): Home {
   const home = { isPinned: false, move, partialImportId };
   if (telling !== undefined)
     return { ...home, nodeIds: lastNodesOf(telling), isCreated: ran.length > 0 };
-  const copies = presentCopiesOf(view, name, volume);
+  const copies = currentCopiesOf(view, name, volume);
   if (copies.length > 1) return { ...home, nodeIds: [], isCreated: true, copies };
   return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
 }
@@ -173,12 +173,12 @@ function holds(view: View, volume: Volume): boolean {
   if (usersOf(view, name).some(isUsed)) return true;
   return (
     replica === undefined &&
-    presentCopiesOf(view, name, volume).every(({ node }) => node.id === nodeId)
+    currentCopiesOf(view, name, volume).every(({ node }) => node.id === nodeId)
   );
 }
 
 /** The copies of a volume, without the copies that a move or a release has left behind. */
-function presentCopiesOf(view: View, name: string, volume: Volume | undefined): Copy[] {
+function currentCopiesOf(view: View, name: string, volume: Volume | undefined): ReportedCopy[] {
   return copiesOf(view, name).filter(({ node }) => !volume?.formerNodeIds?.includes(node.id));
 }
 

@@ -1,7 +1,7 @@
 import { type Node, type View, volumeNamed, type VolumeUser } from "@waggle/swarm-state";
 import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
-import { isAvailable } from "../task-facts.ts";
+import { isAvailable } from "../task-predicates.ts";
 import { copiesOf, mayDiffer } from "./copies.ts";
 import type { VolumePins } from "./pins.ts";
 

@@ -54,18 +54,14 @@ export function validateRoutesFit(specs: readonly ServiceSpec[]): void {
 }
 
 /** Whose routes {@link validateRoutesFree} checks. */
-export interface RouteHolder {
+export interface RouteOwner {
   readonly serviceId: string;
   /** The stack that is being deployed. Its services may conflict until all of them are written. */
   readonly stack?: string | undefined;
 }
 
 /** The other services that have a route for the host name, or with `*` any route. */
-export function otherRouted(
-  view: View,
-  host: string,
-  { serviceId, stack }: RouteHolder,
-): Service[] {
+export function otherRouted(view: View, host: string, { serviceId, stack }: RouteOwner): Service[] {
   return [...view.listBy("service", "host", host)].filter(
     ({ id, spec }) =>
       id !== serviceId && (stack === undefined || spec.labels[STACK_LABEL] !== stack),
@@ -83,11 +79,7 @@ export function addedRoutes(view: View, routes: readonly Route[], id: string): r
  * Checks new and changed routes against those of other services. Call it in the transaction that writes the service.
  * @throws ControlError `already-exists`, `invalid-argument`, `failed-precondition`
  */
-export function validateRoutesFree(
-  view: View,
-  routes: readonly Route[],
-  holder: RouteHolder,
-): void {
+export function validateRoutesFree(view: View, routes: readonly Route[], holder: RouteOwner): void {
   const added = addedRoutes(view, routes, holder.serviceId);
   if (added.length === 0) return;
   for (const route of added) {

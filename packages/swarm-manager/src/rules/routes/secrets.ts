@@ -42,7 +42,7 @@ export function validateRouteSecrets(view: View, route: Route): void {
     if (secret && Buffer.byteLength(data, "base64") > ROUTE_SECRET_BYTES_MAX)
       refuse(secret, `it has more than ${ROUTE_SECRET_BYTES_MAX} bytes`);
   }
-  const mistake = password && passwordMistake(textOf(view, password));
+  const mistake = password && passwordFileError(textOf(view, password));
   if (password && mistake !== undefined)
     refuse(password, `${mistake}. Write each line with \`htpasswd -nB NAME\``);
   if (certificate === undefined || key === undefined) return;
@@ -63,7 +63,7 @@ export function validateRouteSecrets(view: View, route: Route): void {
 }
 
 /** Returns what is wrong with a password file, without quoting it. */
-function passwordMistake(text: string): string | undefined {
+function passwordFileError(text: string): string | undefined {
   const lines = text.split("\n").map((line) => (line.startsWith("#") ? "" : line.trim()));
   if (lines.every((line) => line === "")) return "it has no user";
   const at = lines.findIndex((line) => line !== "" && !HTPASSWD_LINE.test(line));

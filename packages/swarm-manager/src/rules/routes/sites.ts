@@ -6,7 +6,7 @@ import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
 import { ownCertificate, textOf } from "./secrets.ts";
 
 /** A route with its service. */
-export interface HeldRoute {
+export interface OwnedRoute {
   readonly route: Route;
   readonly service: Service;
 }
@@ -37,11 +37,11 @@ export function routedHosts(view: View): ReadonlySet<string> {
  * The routes of a host name that are in effect. While a deployment moves a route, two services have it. The older one
  * keeps it, so a renamed service gets requests only when it is ready.
  */
-export function routesOfHost(view: View, host: string): readonly HeldRoute[] {
+export function routesOfHost(view: View, host: string): readonly OwnedRoute[] {
   const services = [...view.listBy("service", "host", host)].sort(
     (a, b) => a.createdAtMs - b.createdAtMs || (a.id < b.id ? -1 : 1),
   );
-  const byPath = new Map<string, HeldRoute>();
+  const byPath = new Map<string, OwnedRoute>();
   for (const service of services)
     for (const route of byHost(routesOf(service)).get(host) ?? [])
       if (!byPath.has(route.path)) byPath.set(route.path, { route, service });
@@ -49,7 +49,7 @@ export function routesOfHost(view: View, host: string): readonly HeldRoute[] {
 }
 
 /** The route whose own certificate the host name uses: the newest secret, so that any of its services can renew it. */
-function certifiedRoute(view: View, held: readonly HeldRoute[]): Route | undefined {
+function certifiedRoute(view: View, held: readonly OwnedRoute[]): Route | undefined {
   const ageOf = ({ certificate }: Route): number =>
     view.get("secret", certificate?.id ?? "")?.createdAtMs ?? 0;
   return held

@@ -5,13 +5,13 @@ import {
   addedRoutes,
   otherRouted,
   resolveRoutes,
-  type RouteHolder,
+  type RouteOwner,
   validateRoutesFree,
 } from "../endpoints/routes.ts";
 import { validateRouteSecrets } from "./secrets.ts";
 
 /** Checks what a spec changes for routes. Call it in the transaction that writes the service. @throws ControlError */
-export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteHolder): void {
+export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteOwner): void {
   const routes = resolveRoutes(view, spec);
   validateRoutesFree(view, routes, holder);
   for (const route of addedRoutes(view, routes, holder.serviceId))
@@ -20,7 +20,7 @@ export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteHolde
 }
 
 /** Rejects published ports that routes need. Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
-function validateRoutePortsKept(view: View, spec: ServiceSpec, holder: RouteHolder): void {
+function validateRoutePortsKept(view: View, spec: ServiceSpec, holder: RouteOwner): void {
   const before = publishedBy(view.get("service", holder.serviceId)?.spec);
   const added = publishedBy(spec).filter((port) => !before.includes(port));
   const [routed] = added.length === 0 ? [] : otherRouted(view, "*", holder);

@@ -6,7 +6,7 @@ import { KEPT_RUNS_MAX, openRunOf } from "@waggle/swarm-state/internal";
 export type ScheduledJob = Service & { readonly schedule: Schedule };
 
 /** One moment by both clocks of the leader. */
-export interface Moment {
+export interface LeaderTime {
   /** By the clock of the state, which never goes back. It measures durations. */
   readonly nowMs: number;
   /** By the system clock, which schedules follow. */
@@ -38,13 +38,13 @@ export function isBetweenRuns(service: Service): boolean {
 }
 
 /** The run that {@link startRun} starts. */
-export function nextRun(job: ScheduledJob, at: Moment, scheduledAtMs?: number): JobRun {
+export function nextRun(job: ScheduledJob, at: LeaderTime, scheduledAtMs?: number): JobRun {
   const iteration = (job.jobStatus?.iteration ?? 0) + 1;
   return { iteration, state: "running", scheduledAtMs, startedAtMs: at.systemMs, message: "" };
 }
 
 /** Starts a run, which replaces the one under way. The orchestrator then stops and creates the tasks. */
-export function startRun(job: ScheduledJob, at: Moment, scheduledAtMs?: number): ScheduledJob {
+export function startRun(job: ScheduledJob, at: LeaderTime, scheduledAtMs?: number): ScheduledJob {
   const run = nextRun(job, at, scheduledAtMs);
   const { iteration } = run;
   const ended = endRun(job, at, { state: "replaced", message: `run ${iteration} replaced it` });
@@ -55,7 +55,7 @@ export function startRun(job: ScheduledJob, at: Moment, scheduledAtMs?: number):
 }
 
 /** Ends the run under way, if there is one. The orchestrator then stops its tasks. */
-export function endRun(job: ScheduledJob, at: Moment, end: RunEnd): ScheduledJob {
+export function endRun(job: ScheduledJob, at: LeaderTime, end: RunEnd): ScheduledJob {
   const open = openRunOf(job);
   if (open === undefined) return job;
   const durationMs = Math.max(0, at.nowMs - (job.jobStatus?.startedAtMs ?? at.nowMs));

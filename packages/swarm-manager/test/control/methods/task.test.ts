@@ -1,6 +1,6 @@
 import { FORKS_MAX, type SwarmStore } from "@waggle/swarm-state";
 import { beforeEach, expect, test } from "vitest";
-import { TASKS_PER_LIST_TURN_MAX } from "../../../src/control/limits.ts";
+import { TASKS_PER_LIST_SLICE_MAX } from "../../../src/control/limits.ts";
 import type { FullControlApi, TaskSelection } from "../../../src/index.ts";
 import { openControl } from "../../support/control.ts";
 import { create } from "../../support/open-store.ts";
@@ -59,7 +59,7 @@ test("a task on a node that meets the new placement is up to date", async () => 
 });
 
 test("a long list yields to other work, and still shows one state", async () => {
-  const ids = Array.from({ length: TASKS_PER_LIST_TURN_MAX + 1 }, (_, n) => `t${10_000 + n}`);
+  const ids = Array.from({ length: TASKS_PER_LIST_SLICE_MAX + 1 }, (_, n) => `t${10_000 + n}`);
   const setTimer = (_delayMs: number, call: () => void): (() => void) => {
     void store.update((tx) => tx.delete("task", idOf(ids.at(-1)!))).then(call);
     return () => undefined;
@@ -72,7 +72,7 @@ test("a long list yields to other work, and still shows one state", async () => 
 });
 
 test("long lists leave forks for explanations, and are also read if no fork is free", async () => {
-  const ids = Array.from({ length: TASKS_PER_LIST_TURN_MAX + 1 }, (_, n) => `t${10_000 + n}`);
+  const ids = Array.from({ length: TASKS_PER_LIST_SLICE_MAX + 1 }, (_, n) => `t${10_000 + n}`);
   const setTimer = (_delayMs: number, call: () => void): (() => void) => {
     const timer = setImmediate(call);
     return () => clearImmediate(timer);

@@ -2,7 +2,7 @@ import { ROUTES_FEATURE, SERVE_ROUTES_LABEL } from "@waggle/swarm-state";
 import { BALANCERS_FEATURE } from "@waggle/swarm-state/internal";
 import { expect, test } from "vitest";
 import { routeViews } from "../../../src/features/routes/views.ts";
-import { surveyServingNodes } from "../../../src/features/routes/serving-nodes.ts";
+import { scanServingNodes } from "../../../src/features/routes/serving-nodes.ts";
 import { createPair, routed, serving, startServing, trust } from "./support.ts";
 
 test("the list has the nodes' ports, the ready tasks and why a name has no certificate", async () => {
@@ -61,7 +61,7 @@ test("an own certificate is a problem in its last 14 days", { tags: ["openssl"] 
   const services = [...view.list("service")];
   const problemIn = async (days: number) => {
     const context = { view, nowMs: Date.now() + days * 86_400_000, pause: () => undefined };
-    const [route] = await routeViews(context, services, await surveyServingNodes(context));
+    const [route] = await routeViews(context, services, await scanServingNodes(context));
     return route?.certificate?.problem;
   };
   expect(await problemIn(75)).toBeUndefined();

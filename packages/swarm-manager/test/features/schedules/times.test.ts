@@ -3,7 +3,7 @@ import { HANDLED_SPANS_MAX } from "@waggle/swarm-state/internal";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { parseSchedule } from "../../../src/rules/schedules/labels.ts";
-import { needsTimes, takeTimes } from "../../../src/rules/schedules/times.ts";
+import { needsAdvance, advanceSchedule } from "../../../src/rules/schedules/occurrences.ts";
 import { everyMinutes, MINUTE_MS } from "../../support/every-minutes.ts";
 import { job } from "./staged-job.ts";
 
@@ -25,14 +25,14 @@ test("whatever the clock does, no time is due twice, and each time that it passe
         const firstMs = realMs + offsetMs;
         for (let look = 0; look <= looks; look++, realMs += 10_000) {
           const nowMs = realMs + offsetMs;
-          if (needsTimes(schedule, nowMs)) {
-            const { next, handled, dueAtMs } = takeTimes(schedule, nowMs, everyMinutes);
+          if (needsAdvance(schedule, nowMs)) {
+            const { next, handled, dueAtMs } = advanceSchedule(schedule, nowMs, everyMinutes);
             schedule = { ...schedule, next, handled };
             if (dueAtMs !== undefined) due.push(dueAtMs);
           }
           const latestMs = nowMs - (nowMs % MINUTE_MS);
           if (latestMs > firstMs) expect(due).toContain(latestMs);
-          expect(needsTimes(schedule, nowMs)).toBe(false);
+          expect(needsAdvance(schedule, nowMs)).toBe(false);
         }
       }
       expect(new Set(due).size).toBe(due.length);
@@ -44,7 +44,7 @@ test("whatever the clock does, no time is due twice, and each time that it passe
 test("the latest of half a million missed times is found in a few steps", () => {
   const nextTime = vi.fn(everyMinutes);
   const schedule = { ...EMPTY, next: { afterMs: 0, atMs: MINUTE_MS } };
-  expect(takeTimes(schedule, YEAR_MS + 59_999, nextTime)).toMatchObject({
+  expect(advanceSchedule(schedule, YEAR_MS + 59_999, nextTime)).toMatchObject({
     dueAtMs: YEAR_MS,
     missed: { fromMs: MINUTE_MS, toMs: YEAR_MS - MINUTE_MS },
     next: { atMs: YEAR_MS + MINUTE_MS },

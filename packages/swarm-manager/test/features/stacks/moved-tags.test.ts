@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { differences } from "../../../src/features/stacks/differences.ts";
+import { differences } from "../../../src/features/stacks/spec-diff.ts";
 import { service, stack, StagedStack } from "./staged-stack.ts";
 
 const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;

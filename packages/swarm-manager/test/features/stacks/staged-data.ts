@@ -8,7 +8,7 @@ import {
 import type { Mount, NodeVolume } from "@waggle/swarm-state";
 import { vi } from "vitest";
 import type { StackPlan, StackSpec } from "../../../src/index.ts";
-import { isLive } from "../../../src/planner/task-facts.ts";
+import { isLive } from "../../../src/planner/task-predicates.ts";
 import { idOf } from "../../support/samples.ts";
 import { service, StagedStack } from "./staged-stack.ts";
 

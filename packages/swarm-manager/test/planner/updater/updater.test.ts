@@ -3,7 +3,7 @@ import type { Service, UpdateConfig } from "@waggle/swarm-state";
 import { describe, expect, it, vi } from "vitest";
 import { PlannerQueue } from "../../../src/loop/planner-queue.ts";
 import { UPDATE_TASKS_PER_PLAN_MAX } from "../../../src/planner/limits.ts";
-import { isTaskDirty } from "../../../src/planner/task-dirt.ts";
+import { isTaskDirty } from "../../../src/planner/dirty-tasks.ts";
 import { createUpdater } from "../../../src/planner/updater/updater.ts";
 import { createIds, FakeState, makeNode, makeService, makeTask, taskSpec } from "../fixtures.ts";
 

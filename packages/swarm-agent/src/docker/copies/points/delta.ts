@@ -1,10 +1,10 @@
 // The file format of a reverse delta, which rebuilds a recovery point from the next newer copy.
 import { createHash } from "node:crypto";
 import { COPY_POINT_QUALITY } from "../limits.ts";
-import type { FileRecord, Manifest, Summary } from "../manifest.ts";
+import type { FileRecord, Manifest, CopySummary } from "../manifest.ts";
 import {
-  type Blocks,
-  type Change,
+  type BlocksRecord,
+  type CopyRecord,
   compressed,
   decompressed,
   readRecords,
@@ -17,19 +17,19 @@ export interface EarlierFile extends FileRecord {
   readonly sharedBlocks: number;
 }
 
-type EntryRecord = Extract<Change, { type: "entry" }>;
-type DeltaRecord = EarlierFile | EntryRecord | Blocks | { readonly type: "end" };
+type EntryRecord = Extract<CopyRecord, { type: "entry" }>;
+type DeltaRecord = EarlierFile | EntryRecord | BlocksRecord | { readonly type: "end" };
 
 /** A delta without its blocks. */
-export interface Outline {
+export interface DeltaMetadata {
   readonly files: readonly EarlierFile[];
   readonly entries: readonly EntryRecord[];
 }
 
-export interface Delta extends Outline {
+export interface Delta extends DeltaMetadata {
   /** The summary of the older copy. */
-  readonly summary: Summary;
-  readonly blocks: Iterable<Blocks> | AsyncIterable<Blocks>;
+  readonly summary: CopySummary;
+  readonly blocks: Iterable<BlocksRecord> | AsyncIterable<BlocksRecord>;
 }
 
 /** Compressed records, and their checksum. */
@@ -42,7 +42,7 @@ interface Frame {
 export async function writeDelta(
   path: string,
   { summary, files, entries, blocks }: Delta,
-  reserveRoom: (bytes: number) => Promise<void>,
+  reserveSpace: (bytes: number) => Promise<void>,
 ): Promise<void> {
   async function* records(): AsyncGenerator<DeltaRecord> {
     yield* files;
@@ -50,17 +50,17 @@ export async function writeDelta(
     yield* blocks;
     yield { type: "end" };
   }
-  async function* frames(): AsyncGenerator<Summary | Frame> {
+  async function* frames(): AsyncGenerator<CopySummary | Frame> {
     yield summary;
     for await (const data of compressed(records(), COPY_POINT_QUALITY))
       yield { data, sum: checksumOf(data) };
     yield {};
   }
-  await writeRecords(path, frames(), reserveRoom);
+  await writeRecords(path, frames(), reserveSpace);
 }
 
 /** @throws Error if the file is damaged, as the other readers do. */
-export async function readOutline(path: string): Promise<Outline> {
+export async function readDeltaMetadata(path: string): Promise<DeltaMetadata> {
   const files: EarlierFile[] = [];
   const entries: EntryRecord[] = [];
   for await (const record of decompressed<DeltaRecord>(checkedFrames(path))) {
@@ -71,7 +71,7 @@ export async function readOutline(path: string): Promise<Outline> {
   return { files, entries };
 }
 
-export async function* readBlocks(path: string): AsyncGenerator<Blocks> {
+export async function* readBlocks(path: string): AsyncGenerator<BlocksRecord> {
   for await (const record of decompressed<DeltaRecord>(checkedFrames(path)))
     if (record.type === "blocks") yield record;
 }
@@ -90,7 +90,7 @@ export async function* checkedFrames(path: string): AsyncGenerator<Buffer> {
 }
 
 /** The records that turn the entries of `later` into those of `earlier`. */
-export function entriesBack(earlier: Manifest, later: Manifest): EntryRecord[] {
+export function reverseEntryChanges(earlier: Manifest, later: Manifest): EntryRecord[] {
   const records: EntryRecord[] = [];
   for (const [path, entry] of earlier.entries) {
     const other = later.entries.get(path);

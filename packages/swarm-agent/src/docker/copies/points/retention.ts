@@ -1,6 +1,6 @@
 // The retention policy for recovery points.
 import { POINT_NAMES_MAX, POINT_STEP_MS_MIN } from "../limits.ts";
-import type { Summary } from "../manifest.ts";
+import type { CopySummary } from "../manifest.ts";
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
@@ -14,7 +14,7 @@ const SPACINGS = [
   { afterMs: 60 * DAY_MS, everyMs: 7 * DAY_MS },
 ];
 
-type Point = Pick<Summary, "atMs" | "storeMs" | "name">;
+type Point = Pick<CopySummary, "atMs" | "storeMs" | "name">;
 
 /**
  * The time of the next copy by the store's own clock, by which points age. That clock never goes back, and takes no large

@@ -4,19 +4,19 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { PointRequest } from "@waggle/swarm-state";
 import type { Progress } from "@waggle/swarm-state/internal";
 import { textOf } from "../../../errors.ts";
-import { ContentCheck, storedBlocks, withoutZeros } from "../blocks.ts";
-import { Manifest, readSummary, type Summary } from "../manifest.ts";
-import type { Blocks, Change } from "../records.ts";
-import { Chain, type Link, pointIdOf } from "./chain.ts";
-import { type Delta, entriesBack, readBlocks, readOutline } from "./delta.ts";
-import { Traces } from "./traces.ts";
+import { DigestBuilder, storedBlocks, withoutZeros } from "../blocks.ts";
+import { Manifest, readSummary, type CopySummary } from "../manifest.ts";
+import type { BlocksRecord, CopyRecord } from "../records.ts";
+import { DeltaChain, type DeltaLink, pointIdOf } from "./delta-chain.ts";
+import { type Delta, reverseEntryChanges, readBlocks, readDeltaMetadata } from "./delta.ts";
+import { BlockTracer } from "./block-tracer.ts";
 
 /** Yields one volume of a recovery point as the records of a full copy. @throws TaskAccessError */
 export async function* changesOfPoint(
   storeFolder: string,
   { pointId, name }: Omit<PointRequest, "storeId">,
   progress: Progress,
-): AsyncGenerator<Change> {
+): AsyncGenerator<CopyRecord> {
   const { summary, links } = await findPoint(storeFolder, pointId);
   const volumes = summary.volumes.filter((volume) => volume.name === name);
   if (volumes.length === 0)
@@ -26,7 +26,7 @@ export async function* changesOfPoint(
     const manifest = await Manifest.read(join(storeFolder, "manifest"));
     await rewind(manifest, links, progress);
     manifest.keepOnly(name);
-    yield* checkedContents(manifest, blocksOf(manifest, links, storeFolder), progress);
+    yield* checkedContents(manifest, readPointBlocks(manifest, links, storeFolder), progress);
     for (const [path, entry] of manifest.entries) yield { type: "entry", path, entry };
   } catch (cause) {
     // This throws if the job was interrupted, which is no damage.
@@ -40,31 +40,35 @@ export async function* changesOfPoint(
 /** Merges `links` into one reverse delta. `later` is the manifest at their newer end, and is rewound in place. */
 export async function mergeLinks(
   later: Manifest,
-  links: readonly Link[],
+  links: readonly DeltaLink[],
   progress: Progress,
 ): Promise<Omit<Delta, "summary">> {
   const start = later.clone();
   await rewind(later, links, progress);
   const contents = [...later.files.values()];
-  const outline = new Traces(contents);
-  for (const { path } of links.toReversed()) outline.advance((await readOutline(path)).files);
-  async function* blocks(): AsyncGenerator<Blocks> {
-    for await (const run of savedBlocks(new Traces(contents), links)) {
+  const outline = new BlockTracer(contents);
+  for (const { path } of links.toReversed()) outline.advance((await readDeltaMetadata(path)).files);
+  async function* blocks(): AsyncGenerator<BlocksRecord> {
+    for await (const run of savedBlocks(new BlockTracer(contents), links)) {
       progress();
       yield run;
     }
   }
-  return { files: outline.differences(), entries: entriesBack(later, start), blocks: blocks() };
+  return {
+    files: outline.differences(),
+    entries: reverseEntryChanges(later, start),
+    blocks: blocks(),
+  };
 }
 
 /** Changes a manifest to that of the point at the end of `links`, which are latest first. */
 export async function rewind(
   manifest: Manifest,
-  links: readonly Link[],
+  links: readonly DeltaLink[],
   progress: Progress,
 ): Promise<void> {
   for (const { path } of links) {
-    const { files, entries } = await readOutline(path);
+    const { files, entries } = await readDeltaMetadata(path);
     for (const { type, file, size, digest } of files) manifest.apply({ type, file, size, digest });
     for (const entry of entries) manifest.apply(entry);
     progress();
@@ -75,30 +79,33 @@ export async function rewind(
 async function findPoint(
   storeFolder: string,
   pointId: string,
-): Promise<{ readonly summary: Summary; readonly links: readonly Link[] }> {
+): Promise<{ readonly summary: CopySummary; readonly links: readonly DeltaLink[] }> {
   const latest = await readSummary(join(storeFolder, "manifest"));
   if (latest !== undefined && pointIdOf(latest) === pointId) return { summary: latest, links: [] };
-  const links = await new Chain(storeFolder).links();
+  const links = await new DeltaChain(storeFolder).links();
   const found = links.find(({ summary }) => pointIdOf(summary) === pointId);
   if (found === undefined)
     throw new TaskAccessError("not-found", `the point ${pointId} is no longer kept`);
   return { summary: found.summary, links: links.slice(0, links.indexOf(found) + 1) };
 }
 
-async function* savedBlocks(traces: Traces, links: readonly Link[]): AsyncGenerator<Blocks> {
+async function* savedBlocks(
+  traces: BlockTracer,
+  links: readonly DeltaLink[],
+): AsyncGenerator<BlocksRecord> {
   for (const { path } of links.toReversed()) {
     for await (const run of readBlocks(path)) yield* traces.take(run);
-    traces.advance((await readOutline(path)).files);
+    traces.advance((await readDeltaMetadata(path)).files);
   }
 }
 
 /** Each block of the manifest's data files, at most once. */
-async function* blocksOf(
+async function* readPointBlocks(
   { files }: Manifest,
-  links: readonly Link[],
+  links: readonly DeltaLink[],
   storeFolder: string,
-): AsyncGenerator<Blocks> {
-  const traces = new Traces(files.values());
+): AsyncGenerator<BlocksRecord> {
+  const traces = new BlockTracer(files.values());
   yield* savedBlocks(traces, links);
   for (const file of traces.openContents())
     for (const run of storedBlocks(join(storeFolder, "data", String(file)), file))
@@ -108,11 +115,11 @@ async function* blocksOf(
 /** Passes the blocks on, but no zeros, so that they stay holes. @throws Error if a data file does not have its digest. */
 async function* checkedContents(
   manifest: Manifest,
-  blocks: AsyncIterable<Blocks>,
+  blocks: AsyncIterable<BlocksRecord>,
   progress: Progress,
-): AsyncGenerator<Change> {
-  const checks = new Map<number, ContentCheck>();
-  for (const { file, size } of manifest.files.values()) checks.set(file, new ContentCheck(size));
+): AsyncGenerator<CopyRecord> {
+  const checks = new Map<number, DigestBuilder>();
+  for (const { file, size } of manifest.files.values()) checks.set(file, new DigestBuilder(size));
   for await (const run of blocks) {
     progress();
     checks.get(run.file)?.add(run);

@@ -7,31 +7,32 @@ import {
   type View,
 } from "@waggle/swarm-state";
 import { isOneOff } from "@waggle/swarm-state/internal";
-import { runsAtOnce } from "../../../control/methods/service.ts";
+import { runsImmediately } from "../../../control/methods/service.ts";
 import { precondition } from "../../../errors.ts";
 import { getOrInsert } from "../../../internal/maps.ts";
-import { isTaskDirty } from "../../../planner/task-dirt.ts";
-import { mayStillRun, wasAssigned } from "../../../planner/task-facts.ts";
+import { isTaskDirty } from "../../../planner/dirty-tasks.ts";
+import { mayStillRun, wasAssigned } from "../../../planner/task-predicates.ts";
 import { findStack, membersOf } from "../../../rules/stack-members.ts";
-import { namedNode } from "../../../rules/words.ts";
+import { namedNode } from "../../../rules/format.ts";
 import { isReplaced } from "../earlier-jobs.ts";
 import type { Rollout } from "../rollout.ts";
-import { update, type Writing } from "../write-service.ts";
+import { update, type WriteContext } from "../write-service.ts";
 
 /**
  * Stops the services that the rollback changes, scheduled runs and one-off commands. It also removes the jobs that have
  * run since the point, so that the next deployment runs them again. Returns the ids of the services whose tasks must end.
  */
-export function stopWriters(writing: Writing, pointAtMs: number): string[] {
+export function stopWriters(writing: WriteContext, pointAtMs: number): string[] {
   const { tx, rollout } = writing;
   const writers = membersOf(tx, "service", rollout.name).filter((service) => {
     if (isInterrupted(tx, service)) return true;
-    if (runsAtOnce(service.spec)) return (service.jobStatus?.startedAtMs ?? Infinity) >= pointAtMs;
+    if (runsImmediately(service.spec))
+      return (service.jobStatus?.startedAtMs ?? Infinity) >= pointAtMs;
     return isReplaced(rollout, service) || hasOutdatedTask(tx, service);
   });
   for (const service of writers) {
     const { spec } = service;
-    if (spec.mode.type !== "replicated" || runsAtOnce(spec)) remove(tx, rollout, service);
+    if (spec.mode.type !== "replicated" || runsImmediately(spec)) remove(tx, rollout, service);
     else update(writing, service, { spec: { ...spec, mode: { ...spec.mode, replicas: 0 } } });
   }
   return [...new Set([...writers.map(({ id }) => id), ...removedServices(tx, rollout.name)])];

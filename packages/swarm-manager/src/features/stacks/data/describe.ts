@@ -4,12 +4,18 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { namedNode, nodeArgument, nodeNames } from "../../../rules/words.ts";
-import { type Answer, type Asker, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import { namedNode, nodeArgument, nodeNames } from "../../../rules/format.ts";
+import {
+  type MeasureResult,
+  type MeasureContext,
+  bytesOf,
+  isEmpty,
+  measure,
+} from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
 import { newerCopyWarnings } from "./newer-copies.ts";
-import { type Place, placesOf } from "./places.ts";
+import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 import { spreadReaderWarnings } from "./readers.ts";
 import { endingStandbyWarnings, plannedStandbys } from "./standbys.ts";
 
@@ -25,7 +31,7 @@ export interface DataSection {
  * @param found The pins that the deployment writes before it starts a task, and the paths that nodes can create.
  */
 export async function describeData(
-  asker: Asker,
+  context: MeasureContext,
   { before, after }: { readonly before: View; readonly after: View },
   content: RevisionSpec,
   found: { readonly pins: readonly Pin[]; readonly newPaths: readonly string[] },
@@ -33,13 +39,13 @@ export async function describeData(
   const [homesBefore, homes] = [new VolumePins(before), new VolumePins(after)];
   const isBound = (name: string): boolean =>
     homesBefore.homeOf(name).nodeIds.length > 0 || found.pins.some((pin) => pin.name === name);
-  const places = placesOf(after, content).map((place) => {
+  const places = dataLocationsOf(after, content).map((place) => {
     const { nodeIds } = homes.homeOf(place.name);
     const nodeId = place.getsPin && nodeIds.length === 1 ? nodeIds[0] : undefined;
     return { ...place, nodeId };
   });
   const answers = await measure(
-    asker,
+    context,
     places.flatMap(({ name, path, nodeId = "" }) => {
       const node = after.get("node", nodeId);
       return node === undefined ? [] : [{ node, name, place: path?.path ?? name }];
@@ -90,13 +96,20 @@ export async function describeData(
     warnings.push(
       `${unknown} If one of them has data of ${empty.map(({ name }) => name).join(" or ")}, do not apply this plan.`,
     );
-  warnings.push(...(await newerCopyWarnings(asker, before, places)), ...partedPaths(after, places));
+  warnings.push(
+    ...(await newerCopyWarnings(context, before, places)),
+    ...splitPathWarnings(after, places),
+  );
   if (after.count("node") > 1) warnings.push(...spreadReaderWarnings(content.services));
   return { data, warnings };
 }
 
 /** Whether the first task that uses this data could be placed on more than one node. */
-function hasChoice(view: View, { users }: Place, isBound: (name: string) => boolean): boolean {
+function hasChoice(
+  view: View,
+  { users }: DataLocation,
+  isBound: (name: string) => boolean,
+): boolean {
   if (users.some((user) => pinNamesOf(user).some(isBound))) return false;
   const suitable = [...view.list("node")].filter((node) =>
     users.every(({ spec }) => meetsConstraints(node, spec)),
@@ -106,8 +119,8 @@ function hasChoice(view: View, { users }: Place, isBound: (name: string) => bool
 
 function problemsOf(
   view: View,
-  { name, path, nodeId }: Place & { readonly nodeId: string },
-  { answer, wasCreated }: { readonly answer: Answer; readonly wasCreated: boolean },
+  { name, path, nodeId }: DataLocation & { readonly nodeId: string },
+  { answer, wasCreated }: { readonly answer: MeasureResult; readonly wasCreated: boolean },
 ): string[] {
   const node = namedNode(view, nodeId).name;
   if (answer !== "missing") return [];
@@ -122,7 +135,7 @@ function problemsOf(
 }
 
 /** Warns when a new mount replaces an image's volume. A user who gives a database its first named volume expects its data there. */
-function replacedVolumes(view: View, { name, path, users }: Place): string[] {
+function replacedVolumes(view: View, { name, path, users }: DataLocation): string[] {
   return users.flatMap(({ service, slot, spec }) => {
     // Where the service has a named volume or a path already, its own volume has older data.
     const current = view.byName("service", service.name)?.spec.task.container.mounts ?? [];
@@ -159,9 +172,9 @@ export function leftVolumeWarnings(view: View, removed: readonly string[]): stri
 }
 
 /** Warns about services that mount the same path on different nodes. Under Compose, they would see the same files. */
-function partedPaths(
+function splitPathWarnings(
   view: View,
-  places: readonly (Place & { readonly nodeId: string | undefined })[],
+  places: readonly (DataLocation & { readonly nodeId: string | undefined })[],
 ): string[] {
   const nodes = new Map<string, Set<string>>();
   for (const { path, nodeId } of places)

@@ -9,22 +9,22 @@ import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { changeText } from "../../../rules/newer-copies.ts";
-import { howToUnite } from "../../../rules/volume-advice.ts";
-import { firstFew, namedNode, nodeNames, sizeText } from "../../../rules/words.ts";
-import type { HistoryAsker } from "../../volumes/history.ts";
-import { type Answer, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
-import { requireNoFoundCopy } from "./found-copies.ts";
-import { type Place, placesOf, type Replica } from "./places.ts";
+import { howToColocate } from "../../../rules/volume-advice.ts";
+import { firstFew, namedNode, nodeNames, sizeText } from "../../../rules/format.ts";
+import type { HistoryContext } from "../../volumes/history.ts";
+import { type MeasureResult, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import { requireNoUntrackedCopy } from "./untracked-copies.ts";
+import { type DataLocation, dataLocationsOf, type PlannedReplica } from "./data-locations.ts";
 
 /** What the nodes said about data that has no pin yet. */
-export interface Located {
+export interface LocatedData {
   readonly pins: readonly Pin[];
   readonly warnings: readonly string[];
 }
 
 interface Finding {
   readonly node: Node;
-  readonly answer: Answer;
+  readonly answer: MeasureResult;
 }
 
 /**
@@ -33,13 +33,13 @@ interface Finding {
  * data are on several nodes.
  */
 export async function locateData(
-  asker: HistoryAsker,
+  context: HistoryContext,
   view: View,
   content: RevisionSpec,
-): Promise<Located> {
+): Promise<LocatedData> {
   const homes = new VolumePins(view);
-  const places = placesOf(view, content);
-  await requireNoFoundCopy(asker, view, places);
+  const places = dataLocationsOf(view, content);
+  await requireNoUntrackedCopy(context, view, places);
   for (const place of places) if (place.isExternal) requireExternal(homes, place);
   const questions = places.flatMap((place) =>
     nodesToAsk(homes, place).map((node) => ({
@@ -48,7 +48,7 @@ export async function locateData(
       place: place.path?.path ?? place.name,
     })),
   );
-  const answers = await measure(asker, questions);
+  const answers = await measure(context, questions);
   const pins: Pin[] = [];
   const warnings: string[] = [];
   for (const place of new Set(questions.map(({ of }) => of))) {
@@ -63,11 +63,11 @@ export async function locateData(
     homes.plan(pin);
     pins.push(pin);
   }
-  requireTogether(homes, places);
+  requireColocated(homes, places);
   return { pins, warnings };
 }
 
-function requireExternal(homes: VolumePins, { name, users }: Place): void {
+function requireExternal(homes: VolumePins, { name, users }: DataLocation): void {
   const { view } = homes;
   if (homes.homeOf(name).isCreated || copiesOf(view, name).length > 0) return;
   const unknown = unknownNodesText(view);
@@ -89,7 +89,7 @@ export function unknownNodesText(view: View): string {
   return `These nodes cannot be asked: ${reasons.slice(0, NAMED_NODES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`;
 }
 
-function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: Place): Node[] {
+function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: DataLocation): Node[] {
   const { nodeIds, copies = [], move } = homes.homeOf(name);
   if (!getsPin || nodeIds.length > 0 || move !== undefined) return [];
   const suits = (node: Node): boolean => users.every(({ spec }) => meetsConstraints(node, spec));
@@ -104,7 +104,11 @@ function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: Place): N
   );
 }
 
-function chooseCopy(view: View, { name }: Place, findings: readonly Finding[]): Node | undefined {
+function chooseCopy(
+  view: View,
+  { name }: DataLocation,
+  findings: readonly Finding[],
+): Node | undefined {
   const full = findings.filter(({ answer }) => !isEmpty(answer));
   if (full.length <= 1)
     return (full[0] ?? findings.find(({ answer }) => answer !== "missing"))?.node;
@@ -116,8 +120,12 @@ function chooseCopy(view: View, { name }: Place, findings: readonly Finding[]): 
 
 /** Chooses the node for a host path. The same path may be a folder of its own on each node, or shared storage. So several copies only get a warning. */
 function choosePath(
-  { homes, places, warnings }: { homes: VolumePins; places: readonly Place[]; warnings: string[] },
-  { path, users: [user] }: Place & { readonly path: HostPath },
+  {
+    homes,
+    places,
+    warnings,
+  }: { homes: VolumePins; places: readonly DataLocation[]; warnings: string[] },
+  { path, users: [user] }: DataLocation & { readonly path: HostPath },
   findings: readonly Finding[],
 ): Node | undefined {
   const { view } = homes;
@@ -145,15 +153,15 @@ function choosePath(
     warnings.push(
       `${path.path} has files on ${sizesText(view, full)}. Check the node of ${service} in the plan.`,
     );
-  const best = suitingSharers(places, path, full.length > 0 ? full : present);
+  const best = commonEligibleNodes(places, path, full.length > 0 ? full : present);
   if (isBound || (best.length === findings.length && best.length > 1)) return undefined;
   const taken = nodesOf((other) => other !== slot);
   return best.find(({ node }) => !taken.includes(node.id))?.node;
 }
 
 /** The nodes on which all services with this path can run, if there are any. */
-function suitingSharers(
-  places: readonly Place[],
+function commonEligibleNodes(
+  places: readonly DataLocation[],
   { path, replica }: HostPath,
   findings: readonly Finding[],
 ): readonly Finding[] {
@@ -180,7 +188,7 @@ function sizesText(view: View, findings: readonly Finding[]): string {
  * Checks that each replica's data is on one node. Volumes get separated if one is moved or imported while no service has both. A scheduled job would be deployed, and never run.
  * @throws ControlError `failed-precondition` if a replica has data on several nodes.
  */
-export function requireTogether(homes: VolumePins, places: readonly Place[]): void {
+export function requireColocated(homes: VolumePins, places: readonly DataLocation[]): void {
   for (const user of new Set(places.flatMap(({ users }) => users))) {
     const { name: service, mode } = user.service;
     if (!isPlacedByPins(user.service) || (mode.type === "replicated" && mode.replicas === 0))
@@ -194,13 +202,13 @@ export function requireTogether(homes: VolumePins, places: readonly Place[]): vo
       ({ name, nodeId }) => `${placeText(name)} on ${namedNode(homes.view, nodeId).name}`,
     );
     throw precondition(
-      `service ${service} can run on no node: it needs ${here} and ${there}. Nothing changed. ${howToUnite(homes.view, placed)}`,
+      `service ${service} can run on no node: it needs ${here} and ${there}. Nothing changed. ${howToColocate(homes.view, placed)}`,
     );
   }
 }
 
 /** Lists a replica's data with its nodes. A volume that is moving counts for its target. */
-function placedDataOf(homes: VolumePins, user: Replica): { name: string; nodeId: string }[] {
+function placedDataOf(homes: VolumePins, user: PlannedReplica): { name: string; nodeId: string }[] {
   return homes.namesOf(user, { spec: user.service }).flatMap((name) => {
     const { nodeIds, move } = homes.homeOf(name);
     const nodeId = move?.toNodeId ?? nodeIds[0];

@@ -5,15 +5,15 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { whyUnknown } from "../../../planner/volumes/copies.ts";
 import { creatablePathOf } from "../../../rules/new-paths.ts";
 import { isScheduled } from "../../../rules/schedules/labels.ts";
-import { type Asker, isEmpty, measure } from "../../volumes/measure.ts";
+import { type MeasureContext, isEmpty, measure } from "../../volumes/measure.ts";
 import { STACK_OBJECTS_MAX } from "../limits.ts";
-import { placesOf } from "./places.ts";
+import { dataLocationsOf } from "./data-locations.ts";
 
 const NEW_PATHS_SINCE = 11;
 
 /** The paths of the host that a revision needs, and at which no node has files. */
 export async function findNewPaths(
-  asker: Asker,
+  context: MeasureContext,
   view: View,
   content: RevisionSpec,
 ): Promise<string[]> {
@@ -35,7 +35,7 @@ export async function findNewPaths(
       nodes.map((node) => ({ node, place: path, suits: meetsConstraints(node, spec.task) })),
     );
   const [missing, taken] = [new Set<string>(), new Set<string>()];
-  for (const { place, answer, suits } of await measure(asker, questions)) {
+  for (const { place, answer, suits } of await measure(context, questions)) {
     if (suits && answer === "missing") missing.add(place);
     // With a constraint, the user can leave out a node that does not respond.
     if (!isEmpty(answer) && (suits || answer !== "unknown")) taken.add(place);
@@ -59,7 +59,7 @@ function runsWith(view: View, { name }: ServiceSpec, path: string): boolean {
 
 /** The paths with which a task has run. If one of them is missing now, its data are lost or not mounted. */
 function pinnedPaths(view: View, content: RevisionSpec): string[] {
-  return placesOf(view, content).flatMap(({ name, path }) =>
+  return dataLocationsOf(view, content).flatMap(({ name, path }) =>
     path !== undefined && volumeNamed(view, name)?.isCreated === true ? path.path : [],
   );
 }

@@ -1,8 +1,8 @@
 import type { SurveyedCopy, View } from "@waggle/swarm-state";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { changeText, isNewer } from "../../../rules/newer-copies.ts";
-import { namedNode, nodeArgument } from "../../../rules/words.ts";
-import { type Asker, measure } from "../../volumes/measure.ts";
+import { namedNode, nodeArgument } from "../../../rules/format.ts";
+import { type MeasureContext, measure } from "../../volumes/measure.ts";
 
 /** A volume of a plan, with the node on which its tasks would run. */
 interface PlacedVolume {
@@ -12,7 +12,7 @@ interface PlacedVolume {
 
 /** Warns of each volume whose tasks would get older data, or none, although another node has newer data. */
 export async function newerCopyWarnings(
-  asker: Asker,
+  context: MeasureContext,
   view: View,
   volumes: readonly PlacedVolume[],
 ): Promise<string[]> {
@@ -23,7 +23,7 @@ export async function newerCopyWarnings(
       ? copies.map(({ node }) => ({ node, place: name }))
       : [];
   });
-  const answers = await measure(asker, questions);
+  const answers = await measure(context, questions);
   return volumes.flatMap(({ name, nodeId = "" }) => {
     const copies = answers
       .filter(({ place, answer }) => place === name && answer !== "missing")

@@ -3,7 +3,7 @@ import type { RevisionSpec, Transaction, Volume } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
 import { ownershipOf } from "../../../planner/volumes/ownership.ts";
 import { type Pin, VolumePins } from "../../../planner/volumes/pins.ts";
-import { type Place, placesOf } from "./places.ts";
+import { type DataLocation, dataLocationsOf } from "./data-locations.ts";
 
 /**
  * Pins the existing data of services that are not written yet. The tasks that show where it is may be gone by then.
@@ -11,7 +11,7 @@ import { type Place, placesOf } from "./places.ts";
  */
 export function pinAhead(tx: Transaction, content: RevisionSpec, located: readonly Pin[]): void {
   const homes = new VolumePins(tx);
-  for (const place of placesOf(tx, content)) {
+  for (const place of dataLocationsOf(tx, content)) {
     const { name, getsPin, users } = place;
     updateOwner(tx, place);
     const { nodeIds, isCreated, isPinned, move } = homes.homeOf(name);
@@ -30,7 +30,7 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
 }
 
 /** Updates the stack that owns a volume. Imports and earlier releases record no owner. A volume that its stack now calls external must outlive `stack rm --volumes`. */
-function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: Place): void {
+function updateOwner(tx: Transaction, { name, isExternal, users: [user] }: DataLocation): void {
   const stored = volumeNamed(tx, name);
   if (stored === undefined) return;
   const isGivenUp = isExternal && stored.owner === user.service.labels[STACK_LABEL];

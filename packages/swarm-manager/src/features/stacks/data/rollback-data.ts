@@ -1,6 +1,6 @@
 // The data that a rollback has chosen, and what its plan says of them.
 import { exactTimeText } from "../../../rules/exact-time.ts";
-import { durationText } from "../../../rules/words.ts";
+import { durationText } from "../../../rules/format.ts";
 import type { HistoryEntry } from "../../volumes/api.ts";
 
 /** An entry of the history of a volume. */

@@ -2,21 +2,21 @@
 import type { Deployment, Stack, View } from "@waggle/swarm-state";
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { type ControlError, precondition } from "../../../errors.ts";
-import { volumesOf } from "../../../planner/volumes/users.ts";
+import { volumesOf } from "../../../planner/volumes/consumers.ts";
 import { exactTimeText } from "../../../rules/exact-time.ts";
 import { contentOf, deploymentsOf, requireStack } from "../../../rules/stack-members.ts";
 import type { HistoryEntry, VolumeHistory } from "../../volumes/api.ts";
-import { type HistoryAsker, historyOf, toSystemTime } from "../../volumes/history.ts";
+import { type HistoryContext, fetchHistory, toSystemTime } from "../../volumes/history.ts";
 import { lacks } from "../../volumes/origins.ts";
 import type { DeployRequest } from "../api.ts";
 import type { Proposal } from "../proposal.ts";
-import { endedRunsOf, momentSavedBy, sameCodeAs, type SavedMoment } from "./last-moment.ts";
+import { endedRunsOf, momentSavedBy, sameCodeAs, type SavedData } from "./rollback-history.ts";
 import { type ChosenPoint, isOneMoment, type RollbackData, timeOf } from "./rollback-data.ts";
 import { requireWholeClusters } from "./whole-clusters.ts";
 
 /** What the choice is made from. */
 interface Search {
-  readonly asker: HistoryAsker;
+  readonly context: HistoryContext;
   readonly stack: Stack;
   readonly target: Deployment;
   readonly sameCode: readonly Deployment[];
@@ -31,8 +31,8 @@ type Choice = Pick<RollbackData, "points" | "note">;
  * `undefined` unless the request is a rollback with data.
  * @throws ControlError `failed-precondition` if these are out of reach, or the user must choose.
  */
-export async function rollbackDataOf(
-  asker: HistoryAsker,
+export async function chooseRollbackData(
+  context: HistoryContext,
   view: View,
   request: Pick<DeployRequest, "name" | "withData" | "points">,
   { restores: target }: Pick<Proposal, "restores">,
@@ -48,8 +48,8 @@ export async function rollbackDataOf(
   );
   const names = [...new Set(mounted)].sort();
   const sameCode = sameCodeAs(view, stack, target);
-  const asked = names.map(async (name) => [name, await historyOf(asker, view, name)] as const);
-  const search = { asker, stack, target, sameCode, histories: new Map(await Promise.all(asked)) };
+  const asked = names.map(async (name) => [name, await fetchHistory(context, view, name)] as const);
+  const search = { context, stack, target, sameCode, histories: new Map(await Promise.all(asked)) };
   const { points: named = [] } = request;
   const choice = named.length > 0 ? namedPoints(search, named) : latestMoment(search);
   const unchanged = names.filter((name) => !choice.points.some(({ volume }) => volume === name));
@@ -124,7 +124,7 @@ function namedPoints(search: Search, names: readonly string[]): Choice {
  *
  * @throws ControlError if one of its volumes no longer has its point.
  */
-function pointsOfMoment(search: Search, { name, volumes, has }: SavedMoment): ChosenPoint[] {
+function pointsOfMoment(search: Search, { name, volumes, has }: SavedData): ChosenPoint[] {
   const points = findPoints(search, (entry) => has(entry) && isOfStack(search, entry)).filter(
     ({ volume }) => volumes.includes(volume),
   );
@@ -141,9 +141,9 @@ function pointsOfMoment(search: Search, { name, volumes, has }: SavedMoment): Ch
 /** The last ordinary point of each volume from the run of a deployment. */
 function lastPointsOf(search: Search, run: Deployment, next?: Deployment): ChosenPoint[] {
   for (const [volume, history] of search.histories) requireComplete(volume, history);
-  const fromMs = toSystemTime(search.asker, run.createdAtMs);
+  const fromMs = toSystemTime(search.context, run.createdAtMs);
   // The next revision may have started while a copy was under way.
-  const toMs = toSystemTime(search.asker, next?.createdAtMs ?? Infinity);
+  const toMs = toSystemTime(search.context, next?.createdAtMs ?? Infinity);
   return findPoints(search, (entry) => {
     const { storeId, origin, atMs = 0 } = entry;
     const isOfRun = origin ? origin.revision === run.number : atMs >= fromMs;
@@ -163,9 +163,12 @@ function findPoints(
 }
 
 /** Whether a recovery point belongs to this instance of the stack. A stack that was removed and deployed again repeats the names of its points. */
-function isOfStack({ asker, stack }: Search, { origin, storeId, atMs = 0 }: HistoryEntry): boolean {
+function isOfStack(
+  { context, stack }: Search,
+  { origin, storeId, atMs = 0 }: HistoryEntry,
+): boolean {
   if (storeId === undefined || origin?.stackId === stack.id) return true;
-  return atMs >= toSystemTime(asker, stack.createdAtMs);
+  return atMs >= toSystemTime(context, stack.createdAtMs);
 }
 
 /** Whether the record of the point shows that no deployment of the target's code has run all its jobs on it. */

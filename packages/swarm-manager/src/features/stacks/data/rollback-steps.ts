@@ -6,7 +6,7 @@ import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { runsOf } from "../../../rules/revision-runs.ts";
 import { requireStack } from "../../../rules/stack-members.ts";
 import { beginRestore, restorationOf } from "../../volumes/restore/begin.ts";
-import type { Writing } from "../write-service.ts";
+import type { WriteContext } from "../write-service.ts";
 import { runsAnyTask, stopWriters } from "./abandoned-writers.ts";
 import { type RollbackData, timeOf } from "./rollback-data.ts";
 
@@ -34,7 +34,7 @@ export function beginRestoringData(
 
 /** Advances a data rollback by one step, and returns its new state, or an error message if it has failed. */
 export function advanceData(
-  writing: Writing,
+  writing: WriteContext,
   data: DeploymentData,
   beganAtMs: number,
 ): DeploymentData | string {

@@ -3,14 +3,14 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";
 import { placeOf } from "../../../rules/volume-advice.ts";
-import { durationText } from "../../../rules/words.ts";
-import type { Place } from "./places.ts";
+import { durationText } from "../../../rules/format.ts";
+import type { DataLocation } from "./data-locations.ts";
 
 /** For each volume of a revision that gets a standby copy, how old that may be, and how long points are kept. And why a service gets none. */
 export function plannedStandbys(
   view: View,
   { services }: RevisionSpec,
-  places: readonly Place[],
+  places: readonly DataLocation[],
 ): {
   readonly everyMs: ReadonlyMap<string, number>;
   readonly keepMs: ReadonlyMap<string, number>;
@@ -31,7 +31,7 @@ export function plannedStandbys(
   const keepMs = new Map<string, number>();
   const warnings: string[] = [];
   for (const { name, ms } of asking) {
-    const group: Place[] = [];
+    const group: DataLocation[] = [];
     // Services that share a volume are copied together. The set grows while it is read.
     const members = new Set([name]);
     for (const member of members)
@@ -58,7 +58,7 @@ export function plannedStandbys(
   return { everyMs, keepMs, wanted, warnings };
 }
 
-function obstacleOf(view: View, group: readonly Place[]): string | undefined {
+function obstacleOf(view: View, group: readonly DataLocation[]): string | undefined {
   const { path, users } = group.find((place) => place.path !== undefined) ?? {};
   if (path !== undefined)
     return `while ${users?.[0].service.name} has data in the path ${path.path} of the host, which is not copied. Put this data into a volume`;

@@ -1,7 +1,7 @@
-import type { Scope } from "../../../rules/ownership.ts";
+import type { AccessScope } from "../../../rules/ownership.ts";
 
 /** An access rule. It names what the role `deploy` may not use, such as `the capability SYS_ADMIN`. `undefined` if the value is allowed. */
-export type Rule<T> = (value: T, scope: Scope) => string | undefined;
+export type Rule<T> = (value: T, scope: AccessScope) => string | undefined;
 
 /** Allows every value. */
 export const any = (): undefined => undefined;

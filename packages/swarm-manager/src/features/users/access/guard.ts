@@ -22,7 +22,7 @@ import {
   refusal,
   requireOwner,
   requireStackAccess,
-  type Scope,
+  type AccessScope,
   whyForeignName,
 } from "../../../rules/ownership.ts";
 import { networkRule, serviceRule, specRule } from "./service-rules.ts";
@@ -35,7 +35,7 @@ interface Write<T> {
   readonly object: T;
 }
 
-type Check<T> = (scope: Scope, write: Write<T>) => void;
+type Check<T> = (scope: AccessScope, write: Write<T>) => void;
 
 const fileRule = fields<FileContent>({ name: any, labels: any, data: any, templating: any });
 
@@ -78,7 +78,7 @@ const CHECKS: { readonly [K in ObjectKind]: Check<ObjectOf<K>> } = {
 };
 
 /** Names the user in the log entry, and checks each write against the state in this transaction. */
-export function transactionOf(tx: Transaction, caller: Caller | undefined): Transaction {
+export function guardTransaction(tx: Transaction, caller: Caller | undefined): Transaction {
   if (caller !== undefined) tx.attribute?.(caller.name);
   if (!isRestricted(caller)) return tx;
   const check = (kind: ObjectKind, id: string, after?: SwarmObject): void => {
@@ -104,10 +104,10 @@ export function transactionOf(tx: Transaction, caller: Caller | undefined): Tran
   });
 }
 
-/** A store whose transactions are those of {@link transactionOf}. Its forks are not checked: planners write there too. */
-export function storeOf(store: SwarmStore, caller: Caller): SwarmStore {
+/** A store whose transactions are those of {@link guardTransaction}. Its forks are not checked: planners write there too. */
+export function guardStore(store: SwarmStore, caller: Caller): SwarmStore {
   return overriding(store, {
-    update: (write) => store.update((tx) => write(transactionOf(tx, caller))),
+    update: (write) => store.update((tx) => write(guardTransaction(tx, caller))),
   });
 }
 
@@ -121,7 +121,7 @@ function overriding<T extends object>(target: T, overrides: Partial<T>): T {
 }
 
 function checkMember<S extends Annotations>(
-  scope: Scope,
+  scope: AccessScope,
   { before, after, object: { kind, spec } }: Write<{ readonly kind: string; readonly spec: S }>,
   rule: Rule<S>,
 ): void {
@@ -147,12 +147,12 @@ function checkMember<S extends Annotations>(
   if (refused !== undefined) throw refusal(caller, `give ${subject} ${refused}`);
 }
 
-function checkService(scope: Scope, write: Write<Service>): void {
+function checkService(scope: AccessScope, write: Write<Service>): void {
   const { before, after } = write;
   checkMember(scope, write, any);
   if (before !== undefined) {
     // A deployment of the stack also writes the services that it does not change.
-    if (after !== undefined && deepEqual(essenceOf(before), essenceOf(after))) return;
+    if (after !== undefined && deepEqual(comparableFields(before), comparableFields(after))) return;
     requireConfined(scope, after === undefined ? "remove" : "change", before);
   }
   if (after === undefined) return;
@@ -164,7 +164,7 @@ function checkService(scope: Scope, write: Write<Service>): void {
 }
 
 /** The service without the fields that every update changes, even if the spec is the same. */
-function essenceOf(service: Service): object {
+function comparableFields(service: Service): object {
   const history = {
     previousSpec: undefined,
     previousSpecVersion: undefined,
@@ -174,7 +174,7 @@ function essenceOf(service: Service): object {
 }
 
 /** Rejects changes to anything that an administrator gave extra privileges, even in the user's own stack. */
-export function requireConfined(scope: Scope, action: string, service: Service): void {
+export function requireConfined(scope: AccessScope, action: string, service: Service): void {
   const refused = serviceRule(service, scope);
   if (refused !== undefined)
     throw refusal(

@@ -19,7 +19,7 @@ import { routedHosts } from "../../../rules/routes/sites.ts";
 import { deploymentsOf, findStack } from "../../../rules/stack-members.ts";
 import { containerRule, ownObject } from "./container-rules.ts";
 import { any, each, fields, keys, never, oneOf, type Rule } from "./field-rules.ts";
-import { ownerText, owns, ownsStack, type Scope } from "../../../rules/ownership.ts";
+import { ownerText, owns, ownsStack, type AccessScope } from "../../../rules/ownership.ts";
 
 const FIRST_UNPRIVILEGED_PORT = 1_024;
 const DEFAULT_DATA_PATH_PORT = 4_789;
@@ -105,7 +105,7 @@ export const specRule: Rule<ServiceSpec> = fields<ServiceSpec>({
 
 /** The rule for routes. Browsers trust all paths of a host alike, so stacks do not share one. */
 const route: Rule<Route> = (value, scope) => {
-  for (const host of rivalsOf(scope.view, value.host))
+  for (const host of overlappingHosts(scope.view, value.host))
     for (const { spec } of scope.view.listBy("service", "host", host)) {
       if (owns(scope.caller, spec)) continue;
       const overlap = host === value.host ? "" : `, which overlaps ${host}`;
@@ -121,14 +121,14 @@ const route: Rule<Route> = (value, scope) => {
  * The names whose owners a route concerns. A new name takes requests from its wildcard, and a new wildcard gets those of each name
  * that is removed later. Names that have a route already stay with their owners.
  */
-function rivalsOf(view: View, host: string): readonly string[] {
+function overlappingHosts(view: View, host: string): readonly string[] {
   if (view.countBy("service", "host", host) > 0) return [host];
   if (!isWildcard(host)) return [wildcardOf(host)];
   return [...routedHosts(view)].filter((other) => wildcardOf(other) === host);
 }
 
 /** Whether a user has uploaded the image or bundle for one of these stacks, or the stack has it already. */
-export function mayUseArtifact({ view, caller }: Scope, digest: string): boolean {
+export function mayUseArtifact({ view, caller }: AccessScope, digest: string): boolean {
   const stacks = findArtifact(view, digest)?.stacks ?? [];
   if (stacks.some((stack) => ownsStack(caller, stack))) return true;
   for (const { spec } of view.listBy("service", "artifact", digest))

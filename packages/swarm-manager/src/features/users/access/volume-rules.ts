@@ -1,11 +1,11 @@
 import { type Volume, volumeNamed } from "@waggle/swarm-state";
-import { mountedKey, stageName } from "@waggle/swarm-state/internal";
+import { mountedKey, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import { copiesOf } from "../../../planner/volumes/copies.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
-import { volumeOfAside } from "../../../rules/asides.ts";
+import { volumeOfAside } from "../../../rules/set-aside-volumes.ts";
 import type { Rule } from "./field-rules.ts";
-import { owns, ownsStack, type Scope, whyForeignName } from "../../../rules/ownership.ts";
+import { owns, ownsStack, type AccessScope, whyForeignName } from "../../../rules/ownership.ts";
 
 /** Matches the allowed volume names. A slot cannot change which stack has the name, if no `_` follows it. Other templates could give any name. */
 const VOLUME_NAME = /^([\w.-]+)(?:(\{\{ *\.Task\.Slot *\}\})([a-zA-Z\d.-]*))?$/;
@@ -37,7 +37,7 @@ export const volumeName: Rule<string> = (source, scope) => {
 };
 
 /** The existing volumes that a name with a slot can mean. */
-function namesWithSlot({ view }: Scope, start: string, end: string): Set<string> {
+function namesWithSlot({ view }: AccessScope, start: string, end: string): Set<string> {
   const names = new Set<string>();
   const add = ({ name }: { readonly name: string }): void => {
     if (!name.startsWith(start) || !name.endsWith(end)) return;
@@ -49,7 +49,7 @@ function namesWithSlot({ view }: Scope, start: string, end: string): Set<string>
 }
 
 /** Why existing mounts forbid using the volume. An Engine keeps the options of a volume, so a mount without options gets them too. */
-function whyMounted({ view }: Scope, name: string): string | undefined {
+function whyMounted({ view }: AccessScope, name: string): string | undefined {
   const isMounted =
     view.countBy("service", "volume", mountedKey(name)) > 0 ||
     copiesOf(view, name).some((copy) => copy.isMounted);
@@ -57,7 +57,7 @@ function whyMounted({ view }: Scope, name: string): string | undefined {
 }
 
 /** Why the volume belongs to someone else. The owner outlives its stack: in the pin, and in a label of the volume. */
-function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undefined {
+function whyOwnedByOthers({ view, caller }: AccessScope, name: string): string | undefined {
   const pinned = volumeNamed(view, name)?.owner;
   const owners = pinned === undefined ? copiesOf(view, name).map(({ stack }) => stack) : [pinned];
   const other = owners.find((owner) => owner !== undefined && !ownsStack(caller, owner));
@@ -66,7 +66,7 @@ function whyOwnedByOthers({ view, caller }: Scope, name: string): string | undef
 }
 
 /** Whether a deployment of the user may write this pin: it gives a volume of the stack its node, its owner or its first data. */
-export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume): boolean {
+export function isOwnPin(scope: AccessScope, before: Volume | undefined, after: Volume): boolean {
   if (whyForeignName(scope, after.replica?.service ?? after.name) !== undefined) return false;
   if (after.move !== undefined && before?.move === undefined)
     return isFirstImport(scope, after) || isOwnRestore(scope, after);
@@ -77,15 +77,16 @@ export function isOwnPin(scope: Scope, before: Volume | undefined, after: Volume
 }
 
 /** Whether the move imports a volume that the user may mount, and of which no node has data. */
-function isFirstImport(scope: Scope, { name, move }: Volume): boolean {
-  if (move === undefined || move.replaces || move.source?.name !== stageName(move.id)) return false;
+function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
+  if (move === undefined || move.replaces || move.source?.name !== stagingVolumeName(move.id))
+    return false;
   const { isCreated } = new VolumePins(scope.view).homeOf(name);
   const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
   return isNew && volumeName(name, scope) === undefined;
 }
 
 /** Whether the move is a restore between volumes that the user may mount. It sets the replaced data aside, so nothing is lost. */
-function isOwnRestore(scope: Scope, { name, move }: Volume): boolean {
+function isOwnRestore(scope: AccessScope, { name, move }: Volume): boolean {
   if (move?.restore === undefined || move.source === undefined) return false;
   return [name, move.source.name].every((each) => volumeName(each, scope) === undefined);
 }

@@ -1,6 +1,6 @@
 import { volumeNamed } from "@waggle/swarm-state";
 import type { Transaction, View, Volume, VolumeMove, VolumeRestore } from "@waggle/swarm-state";
-import { isVolumeName, pathOfPin, stageName } from "@waggle/swarm-state/internal";
+import { isVolumeName, pathOfPin, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { ControlError, invalid, precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
 import { requireObject } from "../../../require.ts";
@@ -15,7 +15,7 @@ import { validateTarget } from "../validate.ts";
 import { writeMove } from "../writes.ts";
 
 /** The `point` that means the data as they are now. */
-export const PRESENT = "now";
+export const CURRENT_DATA = "now";
 
 /** One volume that a restore replaces. */
 export interface Restoration extends Pick<VolumeMove, "origin"> {
@@ -46,7 +46,10 @@ export function validateRestore({
     throw invalid("a restore needs either a point or an upload. Nothing changed.");
   if (members.length > 0 && into !== name)
     throw invalid("the members of a cluster go back only in their own volumes. Nothing changed.");
-  if ((point === PRESENT && into === name) || members.some((each) => each.point === PRESENT))
+  if (
+    (point === CURRENT_DATA && into === name) ||
+    members.some((each) => each.point === CURRENT_DATA)
+  )
     throw invalid("the current data can be restored only into another volume. Nothing changed.");
 }
 
@@ -57,8 +60,9 @@ export function restorationsOf(
   history: VolumeHistory,
 ): Restoration[] {
   if (uploadId !== undefined)
-    return [{ name: into, source: { nodeId, name: stageName(uploadId) }, restore: {} }];
-  if (point === PRESENT) return [{ name: into, source: presentDataOf(view, name), restore: {} }];
+    return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) }, restore: {} }];
+  if (point === CURRENT_DATA)
+    return [{ name: into, source: presentDataOf(view, name), restore: {} }];
   const entry = requireEntry(history, name, point);
   const others = only || into !== name ? [] : entry.others;
   return [

@@ -3,12 +3,12 @@ import type { View } from "@waggle/swarm-state";
 import { invalid } from "../../../errors.ts";
 import { otherMembersOf } from "../../../planner/clusters/data.ts";
 import type { VolumeRestoreRequest } from "../api.ts";
-import { type HistoryAsker, historyOf } from "../history.ts";
+import { type HistoryContext, fetchHistory } from "../history.ts";
 import { type Restoration, restorationsOf } from "./begin.ts";
 
 /** Asks the nodes for the points that the request has chosen for the other members. @throws ControlError */
-export async function restorationsOfMembers(
-  asker: HistoryAsker,
+export async function fetchMemberRestorations(
+  context: HistoryContext,
   view: View,
   { name, members = [] }: VolumeRestoreRequest,
 ): Promise<Restoration[]> {
@@ -20,7 +20,7 @@ export async function restorationsOfMembers(
     );
   const found = await Promise.all(
     members.map(async (member) =>
-      restorationsOf(view, member, await historyOf(asker, view, member.name)),
+      restorationsOf(view, member, await fetchHistory(context, view, member.name)),
     ),
   );
   return found.flat().map((restoration) => ({ ...restoration, ignoresNode: true }));

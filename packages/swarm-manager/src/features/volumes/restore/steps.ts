@@ -1,6 +1,6 @@
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { Labels, VolumeAccess, VolumeCopies } from "@waggle/swarm-state";
-import { chooseCopyWay, copyVolumes, stageName } from "@waggle/swarm-state/internal";
+import { chooseCopyMethod, copyVolumes, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { asideIdOf, asideNameOf } from "../history.ts";
 import { EXPORT_PAUSE_MS } from "../limits.ts";
 import { failed, groupIdOf, type MovingVolume } from "../moving.ts";
@@ -33,7 +33,7 @@ export class RestoreSteps {
     // What an earlier attempt has staged is still right.
     if ((await files.stateOf(move.id)) !== undefined) return;
     const { source } = move;
-    if (source === undefined || source.name === stageName(move.id))
+    if (source === undefined || source.name === stagingVolumeName(move.id))
       throw failed("the upload has vanished from its node");
     const existing = await this.#target.inspect(name);
     if (existing?.isLocal === false)
@@ -98,7 +98,7 @@ export class RestoreSteps {
   async #wayOf(nodeId: string) {
     const access = this.#context.open(nodeId);
     if (access.points === undefined) throw this.#isAway(nodeId);
-    const way = await chooseCopyWay(access);
+    const way = await chooseCopyMethod(access);
     if (way.name === "changes") return way;
     throw failed(
       `node ${this.#context.nameOf(nodeId)} cannot restore a volume, because ${way.reason}`,

@@ -1,10 +1,16 @@
 import type { Node } from "@waggle/swarm-state";
-import { chooseCopyWay } from "@waggle/swarm-state/internal";
-import { namedNode } from "../../../rules/words.ts";
-import { STANDBY_ASK_MS_MAX } from "../limits.ts";
+import { chooseCopyMethod } from "@waggle/swarm-state/internal";
+import { namedNode } from "../../../rules/format.ts";
+import { STANDBY_QUERY_TIMEOUT_MS } from "../limits.ts";
 import { offersCopies } from "../nodes.ts";
 import { recordStoreCheck } from "./record.ts";
-import { askNode, CopyBlockedError, type NodeRun, type StandbyRun, whileAdvancing } from "./run.ts";
+import {
+  callNode,
+  CopyBlockedError,
+  type NodeRun,
+  type StandbyRun,
+  withStallTimeout,
+} from "./run.ts";
 
 /** Checks that the node can send and receive changes, which a standby needs. @throws CopyBlockedError, TaskAccessError */
 export async function checkNode(run: NodeRun, node: Node): Promise<void> {
@@ -14,7 +20,7 @@ export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   if (node.status.state === "down")
     throw new CopyBlockedError(`${subject} is down. Start it, or remove it.`);
   if (!offersCopies(node)) throw cannotCopy("it needs this release, and a running Docker Engine");
-  const way = await askNode(run, node, chooseCopyWay);
+  const way = await callNode(run, node, chooseCopyMethod);
   if (way.name !== "changes") throw cannotCopy(way.reason);
 }
 
@@ -50,11 +56,11 @@ async function stateOfStore(run: StandbyRun, nodeId: string, storeId: string): P
   const node = run.store.view().get("node", nodeId);
   if (node?.status.state !== "ready") return "unknown";
   // The copy store records the result, which is read below.
-  await whileAdvancing(run, STANDBY_ASK_MS_MAX, async (signal, progress) =>
+  await withStallTimeout(run, STANDBY_QUERY_TIMEOUT_MS, async (signal, progress) =>
     run.open(node, signal).points?.check(storeId, progress),
   ).catch(() => undefined);
   try {
-    return await askNode<StoreState>(run, node, async ({ copies }) => {
+    return await callNode<StoreState>(run, node, async ({ copies }) => {
       if (copies === undefined) return "unknown";
       const copy = await copies.inspect(storeId);
       if (copy === undefined) return "lost";

@@ -1,29 +1,29 @@
 import type { Node, View, Volume } from "@waggle/swarm-state";
 import { homeOfMember, otherMembersOf } from "../../../planner/clusters/data.ts";
-import { isAvailable } from "../../../planner/task-facts.ts";
-import { suits, whyNoTransfer } from "../../../planner/volumes/store-places.ts";
+import { isAvailable } from "../../../planner/task-predicates.ts";
+import { canHostStandby, whyNoTransfer } from "../../../planner/volumes/copy-store-placement.ts";
 import { requireObject } from "../../../require.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../../../rules/standby.ts";
 import { STANDBY_CANDIDATES_MAX, STANDBY_REPLACE_MS } from "../limits.ts";
 import { offersCopies, offersPoints } from "../nodes.ts";
 import { canKeepCopies, checkNode } from "./check.ts";
-import { pinsOf, type StandbyTarget } from "./fields.ts";
-import { askNode, CopyBlockedError, type StandbyRun } from "./run.ts";
+import { pinDigestOf, type StandbyTarget } from "./fields.ts";
+import { callNode, CopyBlockedError, type StandbyRun } from "./run.ts";
 
 /** The recorded target, if it was chosen for the current pins of the group, and its node still suits the group. */
-export function presentTarget(
+export function currentTarget(
   { store, group }: StandbyRun,
   volume: Volume,
 ): StandbyTarget | undefined {
   const { target, copy } = volume.standby ?? {};
-  if (target?.pins !== pinsOf(group.created)) return undefined;
+  if (target?.pins !== pinDigestOf(group.created)) return undefined;
   const keepsPoints = group.settings?.keepMs !== undefined;
   // The next copy would delete the recovery points of this store immediately. As an earlier store, it keeps them for their time.
   if (!keepsPoints && copy?.storeId === target.storeId && copy.points !== undefined)
     return undefined;
   if (target.nodeId === volume.nodeId) return keepsPoints ? target : undefined;
   const node = store.view().get("node", target.nodeId);
-  return node !== undefined && suits(node, group) ? target : undefined;
+  return node !== undefined && canHostStandby(node, group) ? target : undefined;
 }
 
 /**
@@ -37,7 +37,7 @@ export async function chooseTarget(
   volume: Volume,
   failedNodeIds: Set<string>,
 ): Promise<StandbyTarget> {
-  const present = presentTarget(run, volume);
+  const present = currentTarget(run, volume);
   const local = localTarget(run, volume, present);
   if (present === undefined || present === local) {
     const candidates = candidatesOf(run, [...failedNodeIds]);
@@ -87,7 +87,7 @@ function localTarget(
     each.standby?.copy?.storeId === copy?.storeId &&
     each.standby?.copy?.source?.sinceMs === each.sinceMs;
   const storeId = copy?.nodeId === nodeId && group.created.every(isInCopy) ? copy.storeId : newId();
-  return { nodeId, storeId, pins: pinsOf(group.created) };
+  return { nodeId, storeId, pins: pinDigestOf(group.created) };
 }
 
 /** Whether another node has a copy, and its points are not about to leave that node. */
@@ -124,7 +124,7 @@ async function findTarget(
   candidates: readonly Node[],
 ): Promise<StandbyTarget> {
   const identityOn = async (node: Node): Promise<string> => {
-    const facts = await askNode(run, node, (access) => access.inspect(volume.name));
+    const facts = await callNode(run, node, (access) => access.inspect(volume.name));
     return facts?.identity ?? "";
   };
   const homeIdentity = await identityOn(requireObject(run.store.view(), "node", volume.nodeId));
@@ -134,7 +134,7 @@ async function findTarget(
       await checkNode(run, node);
       const sharesEngine = homeIdentity !== "" && (await identityOn(node)) === homeIdentity;
       if (sharesEngine) continue;
-      return { nodeId: node.id, storeId: run.newId(), pins: pinsOf(run.group.created) };
+      return { nodeId: node.id, storeId: run.newId(), pins: pinDigestOf(run.group.created) };
     } catch (error) {
       if (error instanceof CopyBlockedError) lastRefusal = ` ${error.message}`;
     }
@@ -153,7 +153,7 @@ function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly stri
   ).map(homeOfMember);
   const standbysOn = ({ id }: Node): number => view.countBy("volume", "standby", id);
   return [...view.list("node")]
-    .filter((node) => isAvailable(node) && offersCopies(node) && suits(node, group))
+    .filter((node) => isAvailable(node) && offersCopies(node) && canHostStandby(node, group))
     .sort(
       (a, b) =>
         failureRank(a) - failureRank(b) ||

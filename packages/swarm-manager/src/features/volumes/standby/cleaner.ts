@@ -3,7 +3,7 @@ import type { Transaction, Volume, VolumeAccess, VolumeStandby } from "@waggle/s
 import { withDeadline } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { nodeArgument } from "../../../rules/words.ts";
+import { nodeArgument } from "../../../rules/format.ts";
 import { REMOVAL_MS_MAX, STANDBY_CHECK_MS, STANDBY_RETRY_MS } from "../limits.ts";
 import { markOldCopy, noVolumes, offersCopies } from "../nodes.ts";
 import { withStandby } from "./fields.ts";

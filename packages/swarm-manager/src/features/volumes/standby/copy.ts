@@ -7,12 +7,12 @@ import type {
   VolumeCopies,
 } from "@waggle/swarm-state";
 import { COPY_BARRIERS, copyVolumes } from "@waggle/swarm-state/internal";
-import { STANDBY_SILENCE_MS } from "../limits.ts";
+import { STANDBY_STALL_TIMEOUT_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
 import { currentOrigin } from "../origins.ts";
 import { copiedOf } from "./fields.ts";
-import type { Moment } from "./moments.ts";
-import { type StandbyRun, whileAdvancing } from "./run.ts";
+import type { CoordinatedCopy } from "./copy-coordinator.ts";
+import { type StandbyRun, withStallTimeout } from "./run.ts";
 
 /** A copy that has arrived in its store. */
 export interface ArrivedCopy extends CopyResult {
@@ -24,7 +24,7 @@ export function copyGroup(
   run: StandbyRun,
   nodes: { readonly source: Node; readonly target: Node },
   options: Pick<CopyRequest, "storeId" | "maxPauseMs" | "isThorough" | "keepMs" | "name">,
-  moment?: Moment,
+  moment?: CoordinatedCopy,
 ): Promise<ArrivedCopy> {
   const { store, systemClock, open, group } = run;
   const isRestored = ({ standby, sinceMs }: Volume): boolean =>
@@ -40,27 +40,31 @@ export function copyGroup(
     isTemporary: false,
   };
   // The source sends nothing while the tasks are paused.
-  return whileAdvancing(run, STANDBY_SILENCE_MS + options.maxPauseMs, async (signal, progress) => {
-    const source = open(nodes.source, signal).copies;
-    const target = open(nodes.target, signal).copies;
-    if (source === undefined || target === undefined)
-      throw failed("this manager cannot copy volumes");
-    // The store is inspected first, which can take seconds. A point must not seem older than it is.
-    const receive: VolumeCopies["receive"] = (_request, ...rest) =>
-      target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
-    let sentBytes = 0;
-    const count = (bytes: number): void => {
-      sentBytes += bytes;
-      progress();
-    };
-    const [result] = await Promise.all([
-      nodes.source.id === nodes.target.id
-        ? target.copyHere(request, progress)
-        : copyVolumes({ source, target: { ...target, receive } }, request, count),
-      moment && leadThroughBarriers(source, request, (at) => moment.meet(run, at, signal)),
-    ]);
-    return { ...result, sentBytes };
-  });
+  return withStallTimeout(
+    run,
+    STANDBY_STALL_TIMEOUT_MS + options.maxPauseMs,
+    async (signal, progress) => {
+      const source = open(nodes.source, signal).copies;
+      const target = open(nodes.target, signal).copies;
+      if (source === undefined || target === undefined)
+        throw failed("this manager cannot copy volumes");
+      // The store is inspected first, which can take seconds. A point must not seem older than it is.
+      const receive: VolumeCopies["receive"] = (_request, ...rest) =>
+        target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
+      let sentBytes = 0;
+      const count = (bytes: number): void => {
+        sentBytes += bytes;
+        progress();
+      };
+      const [result] = await Promise.all([
+        nodes.source.id === nodes.target.id
+          ? target.copyHere(request, progress)
+          : copyVolumes({ source, target: { ...target, receive } }, request, count),
+        moment && leadThroughBarriers(source, request, (at) => moment.meet(run, at, signal)),
+      ]);
+      return { ...result, sentBytes };
+    },
+  );
 }
 
 async function leadThroughBarriers(

@@ -1,6 +1,6 @@
 import type {
   CopiedVolume,
-  EarlierStore,
+  RetiredCopyStore,
   StoreTransfer,
   Transaction,
   View,
@@ -15,7 +15,7 @@ import {
   volumeId,
 } from "@waggle/swarm-state/internal";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
-import { pointStoresOf, receivesCopies } from "../../../rules/stores.ts";
+import { pointStoresOf, receivesCopies } from "../../../rules/copy-stores.ts";
 import { STANDBY_LEFTOVERS_MAX } from "../limits.ts";
 
 /** The copy store that gets the next copy of a standby. */
@@ -31,7 +31,7 @@ export const NO_STANDBY: VolumeStandby = {
 };
 
 /** A digest of the pins of these volumes. A copy store is valid for one such digest, recorded in `target.pins`. */
-export function pinsOf(volumes: readonly Volume[]): string {
+export function pinDigestOf(volumes: readonly Volume[]): string {
   const pins = volumes.map(({ name, nodeId, sinceMs }) => `${name} ${nodeId} ${sinceMs}`);
   return volumeId(pins.sort().join());
 }
@@ -67,7 +67,7 @@ export function withCopyAsEarlier(
   view: View,
   { standby }: Volume,
   untilMs = 0,
-): readonly EarlierStore[] {
+): readonly RetiredCopyStore[] {
   const { copy, earlier = [] } = standby ?? {};
   if (copy === undefined || copy.isLost === true) return earlier;
   const pointsEndMs = copy.points === undefined ? 0 : copy.atMs + copy.points.keepMs;
@@ -87,7 +87,7 @@ export function withCopyAsEarlier(
 function lastCopyAt(
   view: View,
   { atMs }: { readonly atMs: number },
-): Pick<EarlierStore, "lastAtMs"> {
+): Pick<RetiredCopyStore, "lastAtMs"> {
   return understoodVersion(view) < MOMENTS_SINCE ? {} : { lastAtMs: atMs };
 }
 

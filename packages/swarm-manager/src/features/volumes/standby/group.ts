@@ -1,15 +1,15 @@
 import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { pathOfPin, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { doubtOf } from "../../../planner/volumes/filters.ts";
-import { allUsersOf, volumesOf } from "../../../planner/volumes/users.ts";
+import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
+import { allUsersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
 import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
-import { isNodeLost, placeOf, waysOut } from "../../../rules/volume-advice.ts";
-import { nodeNames } from "../../../rules/words.ts";
+import { isNodeLost, placeOf, recoveryOptions } from "../../../rules/volume-advice.ts";
+import { nodeNames } from "../../../rules/format.ts";
 import { nodesWith } from "../views.ts";
 
 /** Volumes that are copied at one instant, and what their services ask for. */
-export interface Group {
+export interface ConsistencyGroup {
   readonly volumes: readonly Volume[];
   /** The volumes that have data. */
   readonly created: readonly Volume[];
@@ -20,10 +20,10 @@ export interface Group {
   readonly askedBy: string | undefined;
 }
 
-export function readGroup(view: View, volumes: readonly Volume[]): Group {
+export function readGroup(view: View, volumes: readonly Volume[]): ConsistencyGroup {
   const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
   const created = volumes.filter(({ isCreated }) => isCreated);
-  const wishes = wishesOf(view, users);
+  const wishes = requestedSettings(view, users);
   const [askedBy] = wishes.map(({ service }) => service).sort();
   const keepsPoints = wishes.some(({ keepMs }) => keepMs !== undefined);
   const names = created.map(({ name }) => name);
@@ -40,7 +40,7 @@ export function readGroup(view: View, volumes: readonly Volume[]): Group {
 }
 
 /** The settings of each service of these users that asks for a standby. */
-function wishesOf(
+function requestedSettings(
   view: View,
   users: readonly VolumeUser[],
 ): (StandbySettings & { readonly service: string })[] {
@@ -63,28 +63,29 @@ export function isNeededByMove({ move, standby }: Volume): boolean {
  * Whether a user has turned the standby off: the service that asked for it still mounts the volume, or one of its group.
  * Call it only if no service asks. The copy stays while it may be the last one.
  */
-export function isTurnedOff(view: View, { volumes }: Group, volume: Volume): boolean {
+export function isTurnedOff(view: View, { volumes }: ConsistencyGroup, volume: Volume): boolean {
   const service = view.byName("service", volume.standby?.askedBy ?? "");
   if (service === undefined) return false;
   const mounted = volumesOf(view, service);
   if (!volumes.some(({ name }) => mounted.includes(name))) return false;
-  return volume.standby?.copy === undefined || isAtHome(view, volume);
+  return volume.standby?.copy === undefined || isPrimaryAvailable(view, volume);
 }
 
 /** Whether the volume's node is ready, and has its data. Otherwise a copy may be the last one. */
-export function isAtHome(view: View, volume: Volume): boolean {
+export function isPrimaryAvailable(view: View, volume: Volume): boolean {
   const home = nodesWith(view, volume.name).find(({ id }) => id === volume.nodeId);
-  return home?.status.state === "ready" && doubtOf(volume) === undefined;
+  return home?.status.state === "ready" && blockedReasonOf(volume) === undefined;
 }
 
 /** Why the group cannot be copied now, with advice. */
-export function whyNoSource(view: View, { volumes }: Group): string | undefined {
+export function whyNoSource(view: View, { volumes }: ConsistencyGroup): string | undefined {
   for (const volume of volumes) {
     const { name, nodeId } = volume;
     if (pathOfPin(name) !== undefined)
       return `A service also has data in a path of its node, which Waggle does not copy: ${name}. Put this data into a volume, or mount the path read-only.`;
-    const doubt = doubtOf(volume);
-    if (doubt !== undefined) return `Volume ${name} ${doubt}. ${waysOut(view, volume).join(" ")}`;
+    const blockedReason = blockedReasonOf(volume);
+    if (blockedReason !== undefined)
+      return `Volume ${name} ${blockedReason}. ${recoveryOptions(view, volume).join(" ")}`;
     if (isNodeLost(view, nodeId))
       return `Volume ${name} is on ${placeOf(view, nodeId)}.${failoverAdvice(view, volume)}`;
   }

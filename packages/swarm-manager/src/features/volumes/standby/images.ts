@@ -4,12 +4,12 @@ import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/sw
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
 import { usersOf } from "../../../planner/volumes/pins.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
-import { namedNode } from "../../../rules/words.ts";
+import { namedNode } from "../../../rules/format.ts";
 import {
   STANDBY_CHECK_MS,
-  STANDBY_IMAGE_AGAIN_MS,
+  IMAGE_PRELOAD_INTERVAL_MS,
   STANDBY_IMAGE_MS_MAX,
-  STANDBY_IMAGES_AT_ONCE_MAX,
+  CONCURRENT_IMAGE_PRELOADS_MAX,
 } from "../limits.ts";
 import { noVolumes, offersCopies } from "../nodes.ts";
 
@@ -35,7 +35,7 @@ export function createStandbyImageLoader({
     const images = imagesOf(view, name);
     const what = [node.id, ...images.map(({ image }) => image)].join();
     const last = loaded.get(name);
-    const isDue = last?.what !== what || clock.now() - last.atMs >= STANDBY_IMAGE_AGAIN_MS;
+    const isDue = last?.what !== what || clock.now() - last.atMs >= IMAGE_PRELOAD_INTERVAL_MS;
     if (isDue && node.status.state === "ready" && offersCopies(node)) {
       const load = async (own: AbortSignal): Promise<void> => {
         for (const image of images) await open(node, own).copies?.loadImage(image, () => undefined);
@@ -48,8 +48,8 @@ export function createStandbyImageLoader({
 
   return {
     name: "standby-images",
-    parallelMax: STANDBY_IMAGES_AT_ONCE_MAX,
-    retry: { minMs: STANDBY_CHECK_MS, maxMs: STANDBY_IMAGE_AGAIN_MS },
+    parallelMax: CONCURRENT_IMAGE_PRELOADS_MAX,
+    retry: { minMs: STANDBY_CHECK_MS, maxMs: IMAGE_PRELOAD_INTERVAL_MS },
     describe: (name, view) =>
       `load the images for a failover of volume ${name} on node ${namedNode(view, standbyNodeOf(view, name)?.id ?? "").name}`,
     concerns: (name, { services }, view) =>

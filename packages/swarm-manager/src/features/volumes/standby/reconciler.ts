@@ -2,20 +2,20 @@ import { STANDBY_EVERY_LABEL, volumeNamed } from "@waggle/swarm-state";
 import type { Change, Node, Service, Stack, View, Volume } from "@waggle/swarm-state";
 import {
   forwardAbort,
-  type Place,
+  type QueuePosition,
   STANDBYS_SINCE,
   understoodVersion,
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { groupOf, volumesOf } from "../../../planner/volumes/users.ts";
+import { groupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { awaitedPointFor, wantedPointOf } from "../../../rules/deployment-points.ts";
 import { changesOnlyStandby } from "../../../rules/standby.ts";
-import { STANDBY_CHECK_MS, STANDBY_COPIES_AT_ONCE_MAX } from "../limits.ts";
+import { STANDBY_CHECK_MS, CONCURRENT_STANDBY_COPIES_MAX } from "../limits.ts";
 import { noVolumes } from "../nodes.ts";
-import { type Group, isNeededByMove, readGroup } from "./group.ts";
-import { keepStandby } from "./keep.ts";
-import { Moments, usesBarriers } from "./moments.ts";
+import { type ConsistencyGroup, isNeededByMove, readGroup } from "./group.ts";
+import { maintainStandby } from "./maintain.ts";
+import { CopyCoordinator, usesBarriers } from "./copy-coordinator.ts";
 import type { StandbyRun } from "./run.ts";
 import { RetryState } from "./schedule.ts";
 
@@ -31,13 +31,13 @@ export function createStandbyReconciler({
 
 class StandbyReconciler implements LeaderReconciler {
   readonly name = "standbys";
-  readonly parallelMax = STANDBY_COPIES_AT_ONCE_MAX;
+  readonly parallelMax = CONCURRENT_STANDBY_COPIES_MAX;
   readonly #context: StandbyContext;
   /** The retry state of each group, by the name of its first volume. */
   readonly #retries = new Map<string, RetryState>();
   /** Aborts the current run of a group, by the name of each of its volumes. */
   readonly #runs = new Map<string, AbortController>();
-  readonly #moments = new Moments((name) => this.#enqueue?.(name));
+  readonly #moments = new CopyCoordinator((name) => this.#enqueue?.(name));
   #enqueue: ((name: string) => void) | undefined;
 
   constructor(context: StandbyContext) {
@@ -53,7 +53,7 @@ class StandbyReconciler implements LeaderReconciler {
     return () => undefined;
   }
 
-  placeOf(name: string, view: View): Place {
+  placeOf(name: string, view: View): QueuePosition {
     // Copies that wait for each other must all run concurrently.
     const point = awaitedPointFor(view, [name]);
     if (point !== undefined && usesBarriers(view, point)) return { lane: name, rank: 0 };
@@ -137,12 +137,15 @@ class StandbyReconciler implements LeaderReconciler {
     return this.#run(group, retries, signal);
   }
 
-  async #run(group: Group, retries: RetryState, signal: AbortSignal): Promise<number> {
+  async #run(group: ConsistencyGroup, retries: RetryState, signal: AbortSignal): Promise<number> {
     const ended = new AbortController();
     const unlink = forwardAbort(signal, ended);
     for (const { name } of group.volumes) this.#runs.set(name, ended);
     try {
-      return await keepStandby({ ...this.#context, group, moments: this.#moments, ended }, retries);
+      return await maintainStandby(
+        { ...this.#context, group, moments: this.#moments, ended },
+        retries,
+      );
     } finally {
       unlink();
       ended.abort();

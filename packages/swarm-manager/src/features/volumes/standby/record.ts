@@ -1,6 +1,6 @@
 // All writes of a standby's run. Each one changes all volumes of the group in one transaction.
 import type {
-  EarlierStore,
+  RetiredCopyStore,
   StandbyCopy,
   StandbyProblem,
   Volume,
@@ -12,12 +12,12 @@ import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import type { ArrivedCopy } from "./copy.ts";
 import {
   NO_STANDBY,
-  pinsOf,
+  pinDigestOf,
   type StandbyTarget,
   withCopyAsEarlier,
   withStandby,
 } from "./fields.ts";
-import { isAtHome, isNeededByMove, isTurnedOff } from "./group.ts";
+import { isPrimaryAvailable, isNeededByMove, isTurnedOff } from "./group.ts";
 import type { StandbyRun } from "./run.ts";
 
 /** Records what the services ask for. If none asks, a volume keeps its last copy. If a user has turned the standby off, for some days only. */
@@ -49,8 +49,8 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
 export async function recordExpiry(run: StandbyRun): Promise<void> {
   const view = run.store.view();
   await writeStandbys(run, (volume) => {
-    const mayExpire = isAtHome(view, volume);
-    const isKept = ({ nodeId, untilMs }: EarlierStore): boolean =>
+    const mayExpire = isPrimaryAvailable(view, volume);
+    const isKept = ({ nodeId, untilMs }: RetiredCopyStore): boolean =>
       view.get("node", nodeId) !== undefined && (!mayExpire || untilMs > run.clock.now());
     return { earlier: volume.standby?.earlier?.filter(isKept) };
   });
@@ -132,7 +132,8 @@ function writeStandbys(
 ): Promise<boolean> {
   return store.update((tx) => {
     const volumes = group.volumes.flatMap(({ id }) => tx.get("volume", id) ?? []);
-    const isOutdated = pinsOf(volumes) !== pinsOf(group.volumes) || volumes.some(isNeededByMove);
+    const isOutdated =
+      pinDigestOf(volumes) !== pinDigestOf(group.volumes) || volumes.some(isNeededByMove);
     if (isOutdated) return false;
     for (const volume of volumes) {
       const changed = withStandby(volume, changeOf(volume));

@@ -1,10 +1,10 @@
 import { type Node, TaskAccessError, type VolumeAccess } from "@waggle/swarm-state";
 import { forwardAbort, withDeadline } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../../clock.ts";
-import type { MoveContext } from "../attempt.ts";
-import { STANDBY_ASK_MS_MAX } from "../limits.ts";
-import type { Group } from "./group.ts";
-import type { Moments } from "./moments.ts";
+import type { MoveContext } from "../move-attempt.ts";
+import { STANDBY_QUERY_TIMEOUT_MS } from "../limits.ts";
+import type { ConsistencyGroup } from "./group.ts";
+import type { CopyCoordinator } from "./copy-coordinator.ts";
 
 /** One run of the reconciler for one group of volumes. A run makes at most one copy. */
 export interface StandbyRun extends MoveContext {
@@ -12,8 +12,8 @@ export interface StandbyRun extends MoveContext {
   /** The clock for the timestamps of recovery points, which users compare with their own clocks. */
   readonly systemClock: Pick<Clock, "now">;
   /** The group as it was when the run began. */
-  readonly group: Group;
-  readonly moments: Moments;
+  readonly group: ConsistencyGroup;
+  readonly moments: CopyCoordinator;
   /** Aborting it ends all calls of this run to nodes. */
   readonly ended: AbortController;
 }
@@ -25,21 +25,21 @@ export type NodeRun = Omit<StandbyRun, "group" | "moments">;
 export class CopyBlockedError extends Error {}
 
 /** Calls a node, with a deadline. */
-export function askNode<T>(
+export function callNode<T>(
   { clock, open, ended }: NodeRun,
   node: Node,
   call: (access: VolumeAccess) => Promise<T>,
 ): Promise<T> {
   return withDeadline(
     clock,
-    STANDBY_ASK_MS_MAX,
+    STANDBY_QUERY_TIMEOUT_MS,
     async (signal) => call(open(node, signal)),
     ended.signal,
   );
 }
 
 /** Runs long work on nodes. The work is aborted if it does not call `progress` for `silenceMs`. @throws TaskAccessError */
-export async function whileAdvancing<T>(
+export async function withStallTimeout<T>(
   { clock, ended }: NodeRun,
   silenceMs: number,
   work: (signal: AbortSignal, progress: () => void) => Promise<T>,

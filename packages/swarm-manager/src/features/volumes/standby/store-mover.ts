@@ -6,12 +6,12 @@ import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.
 import {
   destinationsOf,
   isMisplaced,
-  type PointStore,
+  type RecoveryPointStore,
   pointStoreOf,
   transferOf,
   whyNoTransfer,
-} from "../../../planner/volumes/store-places.ts";
-import { pointStoresOf } from "../../../rules/stores.ts";
+} from "../../../planner/volumes/copy-store-placement.ts";
+import { pointStoresOf } from "../../../rules/copy-stores.ts";
 import {
   MOVE_ERROR_CHARS_MAX,
   STANDBY_CANDIDATES_MAX,
@@ -116,7 +116,7 @@ function retryAtMsOf(problem: StoreTransfer["problem"]): number {
 /** Tries each destination node. Records the first failure if no node takes the store. */
 async function tryDestinations(
   run: NodeRun,
-  source: PointStore,
+  source: RecoveryPointStore,
   destinations: readonly Node[],
 ): Promise<void> {
   const { storeId, node, transfer } = source;

@@ -3,14 +3,14 @@ import type { Node, StoreTransfer, Transaction, View, VolumeStore } from "@waggl
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import {
   isMisplaced,
-  type PointStore,
+  type RecoveryPointStore,
   pointStoreOf,
-} from "../../../planner/volumes/store-places.ts";
-import { MOVE_SILENCE_MS, TRANSFER_PROGRESS_MS } from "../limits.ts";
+} from "../../../planner/volumes/copy-store-placement.ts";
+import { MOVE_STALL_TIMEOUT_MS, TRANSFER_PROGRESS_MS } from "../limits.ts";
 import { failed } from "../moving.ts";
 import { checkNode } from "./check.ts";
 import { withStandby } from "./fields.ts";
-import { type NodeRun, whileAdvancing } from "./run.ts";
+import { type NodeRun, withStallTimeout } from "./run.ts";
 
 type Attempt = StoreTransfer & { readonly to: VolumeStore };
 
@@ -21,7 +21,7 @@ type Attempt = StoreTransfer & { readonly to: VolumeStore };
  */
 export async function transferStore(
   run: NodeRun,
-  { storeId, node, volumes, transfer }: PointStore,
+  { storeId, node, volumes, transfer }: RecoveryPointStore,
   destination: Node,
 ): Promise<void> {
   const { store, clock, open, ended } = run;
@@ -49,7 +49,7 @@ export async function transferStore(
       });
     }
   }
-  await whileAdvancing(run, MOVE_SILENCE_MS, async (signal, progress) => {
+  await withStallTimeout(run, MOVE_STALL_TIMEOUT_MS, async (signal, progress) => {
     const [source, target] = [open(node, signal).points, open(destination, signal).points];
     if (source?.sendStore === undefined || target?.receiveStore === undefined)
       throw failed("this manager cannot move points in time");

@@ -1,0 +1,110 @@
+import type { NodeJson, PortJson, RouteJson } from "@waggle/client";
+import type { Environment } from "@waggle/client/internal";
+import { isLoopback } from "@waggle/node/internal";
+import { oneLine, renderLines } from "../io/output.ts";
+import { REACH_RESPONSE_TIMEOUT_MS, REACH_NODES_MAX, REACH_PORTS_MAX } from "../limits.ts";
+import { isFailure } from "../reach/probes.ts";
+import {
+  type ConnectivityProblem,
+  type ProbeTarget,
+  resolveProbeTarget,
+  tryPort,
+} from "../reach/nodes.ts";
+import { visitPage } from "../reach/pages.ts";
+import { routePortsOf, type RouteProbeResult, probeRoute } from "../reach/routes.ts";
+
+/** An application's HTTP response. Empty if no request was sent, or it does not speak HTTP. */
+export interface PageResult {
+  readonly status?: number;
+  readonly problem?: string;
+}
+
+/** Probes a stack's addresses from this machine, and collects connectivity problems. Addresses beyond the probe limits count as not responding. */
+export class AddressProber {
+  readonly #env: Environment;
+  readonly #places = new Map<string, Promise<ProbeTarget>>();
+  readonly #ports = new Set<number>();
+  readonly #visits = new Map<string, Promise<RouteProbeResult>>();
+  readonly #obstacles: ConnectivityProblem[] = [];
+  #pages = 0;
+
+  constructor(env: Environment) {
+    this.#env = env;
+  }
+
+  /** The probe targets for the first few nodes. */
+  placesOf(nodes: readonly NodeJson[]): Promise<ProbeTarget[]> {
+    return Promise.all(
+      nodes.slice(0, REACH_NODES_MAX).map((node) => {
+        const place = this.#places.get(node.ID) ?? resolveProbeTarget(node, this.#env);
+        this.#places.set(node.ID, place);
+        return place;
+      }),
+    );
+  }
+
+  /** Probes a port, and resolves to the nodes that respond. UDP is skipped, because no request works for every server. */
+  async tryPort(places: readonly ProbeTarget[], port: PortJson): Promise<ProbeTarget[]> {
+    const { PublishedPort: number, Protocol: protocol = "tcp", HostIP: only } = port;
+    // The loopback of a server is not that of this machine.
+    if (!number || protocol !== "tcp" || (only !== undefined && isLoopback(only))) return [];
+    if (this.#ports.add(number).size > REACH_PORTS_MAX) return [];
+    const tried = await Promise.all(
+      places.map((place) => tryPort({ ...place, address: only ?? place.address }, number)),
+    );
+    const answering = places.filter((_, at) => tried[at] === undefined);
+    const obstacles = tried.filter((obstacle) => obstacle !== undefined);
+    // If no node answers, they probably have the same reason.
+    this.#obstacles.push(...(answering.length === 0 ? obstacles.slice(0, 1) : obstacles));
+    return answering;
+  }
+
+  /** Probes a route, and resolves to whether it responds. */
+  async tryRoute(route: RouteJson, places: readonly ProbeTarget[]): Promise<boolean> {
+    if (!this.#visits.has(route.Host) && this.#visits.size < REACH_PORTS_MAX)
+      this.#visits.set(route.Host, probeRoute(route, places));
+    const visit = await this.#visits.get(route.Host);
+    this.#obstacles.push(...(visit?.obstacles ?? []));
+    return visit?.answers === true;
+  }
+
+  /** Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm, the request goes directly to a node. */
+  async askRoute(route: RouteJson, places: readonly ProbeTarget[]): Promise<PageResult> {
+    const visit = await this.#visits.get(route.Host);
+    // The relay would answer these itself.
+    if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
+    const url = new URL(route.URL.replace("//*.", "//waggle-check."));
+    if (visit.address !== undefined) return this.#ask(visit.address, url, route);
+    const place = places.find((each) => routePortsOf(each, route).length > 0);
+    if (place === undefined || visit.obstacles.some(({ check }) => check === "outside-port"))
+      return {};
+    url.port = String(routePortsOf(place, route)[0]);
+    return this.#ask(place.address, url, route);
+  }
+
+  /** Requests the page of a published port that has accepted a connection. */
+  askPort(url: URL): Promise<PageResult> {
+    return this.#ask(url.hostname.replaceAll(/[[\]]/g, ""), url);
+  }
+
+  /** Requests a page. No response is a problem only for a route, because a published port may not serve HTTP. */
+  async #ask(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
+    if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
+    const page = await visitPage(address, url);
+    if (isFailure(page)) {
+      if (!route || page.step === "port" || page.code !== "ETIMEDOUT") return {};
+      const problem = `no answer within ${REACH_RESPONSE_TIMEOUT_MS / 1000} s`;
+      const fix = `if the application is not just slow, see \`swarm-node service logs --tail 50 ${route.ServiceName}\``;
+      this.#obstacles.push({ check: "outside-port", message: `${url.href} gave ${problem}`, fix });
+      return { problem };
+    }
+    const { status, excerpt } = page;
+    if (status < 500) return { status };
+    return { status, problem: `server error ${status}${excerpt && `: ${excerpt}`}` };
+  }
+
+  renderWarnings(): string {
+    const lines = this.#obstacles.map(({ message, fix }) => `Warning: ${message}. Fix: ${fix}`);
+    return renderLines(new Set(lines.sort().map(oneLine)));
+  }
+}

@@ -1,0 +1,47 @@
+import { isClientError } from "@waggle/client";
+import { callEndpoint, endpoints, requestTo } from "@waggle/client/internal/endpoints";
+import { compressForLink, encodeDelta, readIndex } from "@waggle/client/internal/packing";
+import { INDEX_TIMEOUT_MS, UPLOAD_BASES_MAX, UPLOAD_TIMEOUT_MS } from "../limits.ts";
+import type { BlobReference } from "./names.ts";
+import type { ShipContext } from "./ship-context.ts";
+
+/** Brotli quality levels. The first is as good as gzip, and three times as fast. Buffers hide the speed of the link for the first megabytes. */
+const QUALITIES = [2, 5];
+
+/** Sends layers compressed, omitting the chunks that the manager already stores in the base artifacts. */
+export interface LayerPacker {
+  send(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void>;
+}
+
+/**
+ * Asks the manager for the pieces of these images or bundles. `undefined` if it refuses, as earlier releases do.
+ * @param except - Layers whose pieces are not needed, because the upload has them whole.
+ */
+export async function openPacker(
+  { client, signal }: ShipContext,
+  artifacts: readonly string[],
+  except: readonly string[],
+): Promise<LayerPacker | undefined> {
+  const query = { bases: artifacts.slice(0, UPLOAD_BASES_MAX).join() };
+  const index = new Map<string, number>();
+  const late = AbortSignal.timeout(INDEX_TIMEOUT_MS);
+  const options = { query, body: except, signal: AbortSignal.any([signal, late]) };
+  try {
+    await readIndex(client.stream(...requestTo(endpoints.getPieceIndex, options)), index);
+  } catch (error) {
+    if (isClientError(error) && error.code === "refused") return undefined;
+    if (!late.aborted) throw error;
+  }
+  const now = (): number => performance.now();
+  return {
+    send: async ({ digest, size }, content) => {
+      await callEndpoint(client, endpoints.uploadPackedBlob, {
+        params: { digest },
+        query: { ...query, size },
+        content: compressForLink(encodeDelta(content, index), { qualities: QUALITIES, now }),
+        signal,
+        timeoutMs: UPLOAD_TIMEOUT_MS,
+      });
+    },
+  };
+}

@@ -1,0 +1,42 @@
+import type { ComposeModel } from "@waggle/compose";
+import type { Source } from "@waggle/compose/stack";
+import type { Deployment } from "../deployment.ts";
+import type { DigestCache } from "./digest-cache.ts";
+
+/** A platform, in the format of task placement. */
+export interface Platform {
+  readonly OS?: string | undefined;
+  readonly Architecture?: string | undefined;
+}
+
+export interface RunningImage {
+  readonly image: string;
+  readonly given: string | undefined;
+  /** The digests of the service's bundles. */
+  readonly bundles?: readonly string[] | undefined;
+}
+
+/** Options of `shipSources`. */
+export interface ShipOptions extends Deployment {
+  /** The images that the stack's services have now. A tag keeps its digest while its registry does not respond. */
+  readonly currentImages?: readonly string[] | undefined;
+  /** Maps each service name to its current image, and to that image's name in the Compose file. */
+  readonly running?: ReadonlyMap<string, RunningImage> | undefined;
+  /** All sources of the project. A build may need the image of one that is not shipped. */
+  readonly projectSources?: readonly Source[] | undefined;
+  /** Absolute paths that no bundle may contain, such as the files of secrets. */
+  readonly leaveOut?: readonly string[] | undefined;
+  /** The secrets of the Compose model, for builds that use them. */
+  readonly secrets?: ComposeModel["secrets"];
+  /** Called for each reference that nodes pull with the user's credentials, with the value of `X-Registry-Auth`. */
+  readonly onRegistryAuth?: ((reference: string, registryAuth: string) => void) | undefined;
+  /** Called for each reference of an image whose platforms are known. */
+  readonly onPlatforms?: ((reference: string, platforms: readonly Platform[]) => void) | undefined;
+}
+
+/** The shared context of one `shipSources` call. Its signal is also aborted when one source has failed. */
+export interface ShipContext extends ShipOptions {
+  readonly cache: DigestCache;
+  /** Emits a notice about a source. */
+  readonly notify: (name: string, message: string) => void;
+}

@@ -1,0 +1,79 @@
+import type { ClientRequest, IncomingMessage, ServerResponse } from "node:http";
+import { pipeline } from "node:stream/promises";
+import type { Exchange, Reply } from "../http/exchange.ts";
+import type { LocalEngine } from "../ports.ts";
+import { responseHeaders, hasBody, requestHeaders } from "./headers.ts";
+import { awaitResponse, engineFailure, requestEngine } from "./request-engine.ts";
+
+/** How a forwarded request and its response differ from the originals. */
+export interface ProxyOverrides {
+  /** Pass it if the request's body was already read. */
+  readonly body?: Uint8Array | undefined;
+  readonly path?: string | undefined;
+  /** Returns the body of the response. */
+  readonly rewrite?: (answer: IncomingMessage) => AsyncIterable<string>;
+}
+
+/**
+ * Forwards a request to the node's Docker Engine and streams the response back, with back-pressure.
+ * @throws EngineApiError 503 if the Engine does not respond.
+ */
+export async function proxyRequest(
+  engine: LocalEngine,
+  { request, response }: Pick<Exchange, "request" | "response">,
+  { body, path = request.url, rewrite }: ProxyOverrides = {},
+): Promise<Reply> {
+  const passed = requestEngine(engine, {
+    method: request.method,
+    path,
+    headers: requestHeaders(request),
+  });
+  // If the client disconnects, end its request too, e.g. a stream of logs.
+  response.on("close", () => passed.destroy());
+  if (body === undefined && hasBody(request)) request.pipe(passed);
+  else passed.end(body);
+  return proxyResponse(await requireAnswer(passed), response, rewrite);
+}
+
+/**
+ * Forwards a request with another body, and by default with its own path. It is not cancelled if the client disconnects, so
+ * the caller always learns when the Engine is done.
+ * @throws EngineApiError 503 if the Engine does not respond.
+ */
+export function proxyModifiedRequest(
+  engine: LocalEngine,
+  { request }: Pick<Exchange, "request">,
+  { body, path = request.url }: { readonly body: object; readonly path?: string | undefined },
+): Promise<IncomingMessage> {
+  const bytes = Buffer.from(JSON.stringify(body));
+  const headers = {
+    ...requestHeaders(request),
+    "content-type": "application/json",
+    "content-length": bytes.length,
+  };
+  return requireAnswer(requestEngine(engine, { method: request.method, path, headers }).end(bytes));
+}
+
+function requireAnswer(passed: ClientRequest): Promise<IncomingMessage> {
+  return awaitResponse(passed).catch((error: unknown) => Promise.reject(engineFailure(error)));
+}
+
+/** Streams a response of the Engine to the client. If it breaks off, the client's connection is closed as well. */
+export function proxyResponse(
+  answer: IncomingMessage,
+  response: ServerResponse,
+  rewrite?: ProxyOverrides["rewrite"],
+): Reply {
+  for (const name of response.getHeaderNames()) response.removeHeader(name);
+  // Node 20 loses all but the last value of a repeated header that is given to `writeHead`.
+  for (const [name, value] of responseHeaders(answer))
+    if (rewrite === undefined || name.toLowerCase() !== "content-length")
+      response.appendHeader(name, value);
+  response.writeHead(answer.statusCode ?? 502, answer.statusMessage);
+  // Send the headers now: clients wait for them even if the stream has no data yet.
+  response.flushHeaders();
+  answer.on("error", () => response.destroy());
+  if (rewrite === undefined) answer.pipe(response);
+  else pipeline(rewrite(answer), response).catch(() => answer.destroy());
+  return { type: "handled" };
+}

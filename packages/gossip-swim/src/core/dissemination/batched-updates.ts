@@ -1,0 +1,30 @@
+import { BroadcastQueue } from "./queue.ts";
+
+interface HandedOver {
+  readonly part: Uint8Array;
+  readonly untilMs: number;
+}
+
+/** Membership updates that the distributor delivers in batches instead of by gossip, keyed by member name. */
+export class BatchedUpdates {
+  /** On the distributor: updates queued for the next batch. */
+  readonly collected: BroadcastQueue = new BroadcastQueue();
+  /** On other members: updates sent to the distributor for delivery. */
+  readonly handedOver: Map<string, HandedOver> = new Map<string, HandedOver>();
+  /** Updates received in batches, retained until the ring successor is known to have them. */
+  received: BroadcastQueue = new BroadcastQueue();
+  /** Whether the current packet is a batch. If so, its updates about other members go directly into `received`. */
+  isArriving = false;
+
+  /** Returns the removed message, unless a batch has spread it already. */
+  remove(name: string): Uint8Array | undefined {
+    const part = this.handedOver.get(name)?.part;
+    this.handedOver.delete(name);
+    this.received.remove(name);
+    return part ?? this.collected.remove(name);
+  }
+
+  forgetReceived(): void {
+    if (this.received.size > 0) this.received = new BroadcastQueue();
+  }
+}

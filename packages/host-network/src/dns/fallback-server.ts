@@ -1,0 +1,132 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { existsSync } from "node:fs";
+import { readFile, readdir, readlink, rm } from "node:fs/promises";
+import type { HostNetworkClock } from "../clock.ts";
+import type { ServiceDirectory } from "../core/directory.ts";
+import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
+import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
+import { writeNames } from "./names-file.ts";
+
+/** Starts the program when its input closes, which also happens if this process is killed. A line of input ends it. */
+const WHEN_INPUT_ENDS = 'read -r _ || exec "$@"';
+
+const SOCKET_FD = 3;
+
+export interface StandInParts {
+  readonly resolvers: readonly string[] | undefined;
+  readonly clock: HostNetworkClock;
+  readonly logger: HostNetworkLogger;
+}
+
+/** Starts the fallback DNS server, for a process that cannot call `createHostNetwork` yet. It exits immediately if one is already running. */
+export function startNameStandIn({ command, file }: NameStandInOptions): void {
+  if (!existsSync(file)) return;
+  const [program, ...args] = command;
+  spawn(program, [...args, file], { cwd: "/", detached: true, stdio: "ignore" })
+    .on("error", () => undefined)
+    .unref();
+}
+
+/** Prepares the fallback DNS server, which takes over when this process exits. Saves the names to a file, and keeps a waiting shell that holds the server's UDP socket, so that queries queue there while the fallback starts. */
+export class FallbackDnsServer {
+  readonly #options: NameStandInOptions;
+  readonly #directory: ServiceDirectory;
+  readonly #parts: StandInParts;
+  #shell: ChildProcess | undefined;
+  #port = 0;
+  #isSaved = false;
+  #saving: Promise<void> = Promise.resolve();
+  /** Set while the last save is too recent for another one. */
+  #cancelPause: (() => void) | undefined;
+
+  constructor(options: NameStandInOptions, directory: ServiceDirectory, parts: StandInParts) {
+    this.#options = options;
+    this.#directory = directory;
+    this.#parts = parts;
+  }
+
+  /** Schedules a save of the names. Call it after each change of the directory. */
+  noteChange(): void {
+    this.#isSaved = false;
+  }
+
+  /** Prepares the next fallback server, and makes a running one exit. Call it once the rules point to this process's server. Never rejects. */
+  async update(port: number): Promise<void> {
+    this.#port = port;
+    this.#saveSoon();
+    this.#shell ??= await this.#startShell().catch((error: unknown) => this.#warn(error));
+  }
+
+  /** With `keep`, starts the fallback server. Otherwise stops any running one. Never rejects. */
+  async close({ keep }: { readonly keep: boolean }): Promise<void> {
+    this.#cancelPause?.();
+    this.#cancelPause = undefined;
+    if (keep && this.#port !== 0 && !this.#isSaved) this.#save();
+    await this.#saving;
+    this.#shell?.stdin?.end(keep ? "" : "\n");
+    this.#shell = undefined;
+    this.#port = 0;
+    this.#isSaved = false;
+    if (!keep) await rm(this.#options.file, { force: true }).catch(() => undefined);
+  }
+
+  #saveSoon(): void {
+    if (this.#isSaved || this.#cancelPause !== undefined) return;
+    this.#save();
+    const { members, services } = this.#directory.model;
+    const ofSizeMs = ((members.size + services.size) * 1000) / NAMES_SAVED_PER_SECOND;
+    const pauseMs = Math.max(ofSizeMs, NAMES_SAVE_INTERVAL_MS);
+    this.#cancelPause = this.#parts.clock.setTimer(pauseMs, () => {
+      this.#cancelPause = undefined;
+      this.#saveSoon();
+    });
+  }
+
+  #save(): void {
+    this.#isSaved = true;
+    const settings = { port: this.#port, resolvers: this.#parts.resolvers };
+    this.#saving = this.#saving
+      .then(() => writeNames(this.#options.file, this.#directory, settings))
+      .catch((error: unknown) => {
+        this.#cancelPause?.();
+        this.#cancelPause = undefined;
+        // The next update tries again.
+        this.#isSaved = false;
+        this.#warn(error);
+      });
+  }
+
+  async #startShell(): Promise<ChildProcess> {
+    const { command, file } = this.#options;
+    const args = ["-c", WHEN_INPUT_ENDS, "sh", ...command, file, String(SOCKET_FD)];
+    const shell = spawn("sh", args, {
+      cwd: "/",
+      detached: true,
+      stdio: ["pipe", "ignore", "ignore", await findUdpSocket(this.#port)],
+    });
+    const forget = (): void => {
+      if (this.#shell === shell) this.#shell = undefined;
+    };
+    shell.stdin?.on("error", () => undefined);
+    shell.on("error", forget).on("exit", forget).unref();
+    return shell;
+  }
+
+  #warn(error: unknown): undefined {
+    const message = "names may not resolve while this process is away; trying again later";
+    this.#parts.logger.warn(message, { error: String(error) });
+  }
+}
+
+/** The file descriptor of this process's socket on a port of 127.0.0.1. Node does not expose it. */
+async function findUdpSocket(port: number): Promise<number> {
+  const local = new RegExp(`^(0100007F|7F000001):${port.toString(16).padStart(4, "0")}$`, "i");
+  const lines = (await readFile("/proc/self/net/udp", "latin1")).split("\n");
+  const columns = lines.map((line) => line.trim().split(/\s+/));
+  const inode = columns.find(([, address = ""]) => local.test(address))?.[9];
+  for (const fd of await readdir("/proc/self/fd")) {
+    const target = await readlink(`/proc/self/fd/${fd}`).catch(() => "");
+    if (target === `socket:[${inode}]`) return Number(fd);
+  }
+  throw new Error(`found no socket on UDP port ${port}`);
+}

@@ -1,0 +1,99 @@
+import { REPAIR_SCOPES, classifyLinkEvent, classifyRuleEvent } from "../core/read-events.ts";
+import type { RepairScope, EventContext } from "../core/read-events.ts";
+import { MONITOR_OUTPUT_CHARS_MAX, REPAIR_DELAY_MS } from "../limits.ts";
+import type { RunningProgram } from "../system.ts";
+import type { HostNetworkParts } from "./parts.ts";
+
+export interface DamageWatchParts extends EventContext, Pick<HostNetworkParts, "system" | "clock"> {
+  /** Must not reject. Calls do not overlap. */
+  readonly repair: (damage: RepairScope) => Promise<void>;
+}
+
+const MONITORS = [
+  { command: ["nft", "monitor"], judge: classifyRuleEvent },
+  {
+    command: ["ip", "-oneline", "monitor", "link", "address", "netconf"],
+    judge: classifyLinkEvent,
+  },
+] as const;
+
+type Monitor = (typeof MONITORS)[number];
+
+/** Monitors do not read their input. This script ends one when its input closes, which also happens if this process is killed. */
+const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & exec "$@"';
+
+/** Follows the kernel's events, and starts a repair when another program removes rules or devices. */
+export class DriftMonitor {
+  readonly #parts: DamageWatchParts;
+  readonly #running = new Map<Monitor, RunningProgram>();
+  /** Monitors whose output has exceeded the limit. */
+  readonly #grown = new Set<Monitor>();
+  #damage: RepairScope | undefined;
+  /** Set from the first event until the repair has ended. */
+  #cancelRepair: (() => void) | undefined;
+
+  constructor(parts: DamageWatchParts) {
+    this.#parts = parts;
+  }
+
+  /** Starts the monitors that do not run. */
+  start(): void {
+    for (const monitor of MONITORS) {
+      if (this.#running.has(monitor)) continue;
+      this.#start(monitor);
+      // It misses the events of its first moments. At boot, an Engine may set up its firewall just then.
+      this.#report("host");
+    }
+  }
+
+  /** Ends the monitors that have grown, until `start`. `nft` keeps every element that it has seen in memory. */
+  stopGrown(): void {
+    for (const monitor of this.#grown) {
+      this.#running.get(monitor)?.close();
+      this.#running.delete(monitor);
+    }
+  }
+
+  stop(): void {
+    for (const program of this.#running.values()) program.close();
+    this.#running.clear();
+    this.#damage = undefined;
+    this.#cancelRepair?.();
+    this.#cancelRepair = undefined;
+  }
+
+  #start(monitor: Monitor): void {
+    let rest = "";
+    let chars = 0;
+    this.#grown.delete(monitor);
+    const args = ["-c", UNTIL_INPUT_ENDS, "sh", ...monitor.command];
+    const program = this.#parts.system.start("sh", args, {
+      onOutput: (text) => {
+        if (this.#running.get(monitor) !== program) return;
+        chars += text.length;
+        if (chars > MONITOR_OUTPUT_CHARS_MAX) this.#grown.add(monitor);
+        const lines = (rest + text).split("\n");
+        rest = lines.pop() ?? "";
+        for (const line of lines) this.#report(monitor.judge(line, this.#parts));
+      },
+      onEnd: () => {
+        if (this.#running.get(monitor) === program) this.#running.delete(monitor);
+      },
+    });
+    this.#running.set(monitor, program);
+  }
+
+  #report(damage: RepairScope | undefined): void {
+    if (damage === undefined) return;
+    this.#damage = REPAIR_SCOPES.findLast((each) => each === damage || each === this.#damage);
+    this.#cancelRepair ??= this.#parts.clock.setTimer(REPAIR_DELAY_MS, () => void this.#repair());
+  }
+
+  async #repair(): Promise<void> {
+    const damage = this.#damage;
+    this.#damage = undefined;
+    if (damage !== undefined) await this.#parts.repair(damage);
+    this.#cancelRepair = undefined;
+    this.#report(this.#damage);
+  }
+}

@@ -1,0 +1,58 @@
+import { setTimeout as delay } from "node:timers/promises";
+import type { Client, PinnedVolumeJson } from "@waggle/client";
+import { nameOf } from "./restore-choices.ts";
+import type { RestoreSwarmOptions } from "./options.ts";
+
+const POLL_MS = 500;
+/** How long to wait for the nodes' reports. The managers mark a worker as down if it has not connected after 30 seconds. */
+const NODE_REPORTS_TIMEOUT_MS = 35_000;
+
+/**
+ * Lists the volumes with the copies that the nodes have now. After a restore, workers need some seconds to connect. So this
+ * waits until all nodes have responded, or until the time is over.
+ */
+export async function pollVolumeCopies(
+  client: Client,
+  options: RestoreSwarmOptions,
+): Promise<PinnedVolumeJson[]> {
+  const { dryRun = false, signal, say } = options;
+  const { pause = (ms: number) => delay(ms, undefined, { signal }) } = options;
+  const { NodeID: selfId } = (await client.info()).Swarm;
+  const isOpen = (volume: PinnedVolumeJson): boolean => awaitsAnswers(volume, selfId, options);
+  const startMs = performance.now();
+  let hasSaid = false;
+  for (let pausedMs = 0; ; pausedMs += POLL_MS) {
+    const volumes = await client.volumes.list({ all: true, size: true, signal });
+    // Listing takes seconds while a node is unresponsive, so the sum of the pauses alone is not a reliable deadline.
+    const isLate = Math.max(pausedMs, performance.now() - startMs) >= NODE_REPORTS_TIMEOUT_MS;
+    if (dryRun || isLate || !volumes.some(isOpen)) return volumes;
+    const workers = volumes
+      .flatMap(({ SilentNodes = [] }) => SilentNodes)
+      .filter(({ ID }) => ID !== selfId);
+    if (!hasSaid && workers.length > 0) {
+      say(
+        `Waiting for ${[...new Set(workers.map(nameOf))].join(", ")}, which may have newer data.`,
+      );
+      hasSaid = true;
+    }
+    await pause(POLL_MS);
+  }
+}
+
+function awaitsAnswers(
+  volume: PinnedVolumeJson,
+  selfId: string,
+  { force }: RestoreSwarmOptions,
+): boolean {
+  const { Node: node, SilentNodes: silent, Copies: copies = [] } = volume;
+  // Until this node has connected, the managers have the report of the machine that it replaces.
+  if (node?.ID === selfId && node.State === "unknown") return true;
+  if (silent === undefined || (force === true && volume.AwaitsBackup !== undefined)) return false;
+  if (silent.length > 0) return true;
+  const newer = copies.filter(({ MayBeNewer }) => MayBeNewer === true);
+  // A node needs longer for a large volume.
+  if (newer.length > 0)
+    return newer.some(({ ChangedAt, Empty, Bytes }) => (ChangedAt ?? Empty ?? Bytes) === undefined);
+  // All is well, and the leader is about to find that out too.
+  return volume.AwaitsBackup === undefined;
+}

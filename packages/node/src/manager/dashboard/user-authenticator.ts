@@ -1,0 +1,53 @@
+import type { Socket } from "node:net";
+import type { EngineApi } from "@waggle/engine-api";
+import type { Clock } from "../../base/clock.ts";
+import type { UserSessions } from "../users/sessions.ts";
+import type { Authenticator } from "./authenticator.ts";
+import { assertSameOrigin, invalidToken, sendJson, setSecurityHeaders } from "./http.ts";
+import type { DashboardSource } from "./options.ts";
+import type { Proof } from "./protocol.ts";
+import { socketPair } from "./socket-pair.ts";
+import { readUserToken } from "./token.ts";
+
+export interface UserAuthenticatorOptions {
+  readonly manager: DashboardSource;
+  readonly sessions: UserSessions;
+  readonly api: Pick<EngineApi, "serveConnection">;
+  readonly clock: Clock;
+}
+
+/** Accepts the tokens of users over HTTPS, and never that of the swarm. */
+export function createUserAuthenticator({
+  manager,
+  sessions,
+  api,
+  clock,
+}: UserAuthenticatorOptions): Authenticator {
+  return {
+    receive: ({ response }) => setSecurityHeaders(response, "https://*:*"),
+    // The certificate has proved the server. Without a leader it refuses all tokens, so the page must leave it.
+    prove: ({ response }) => {
+      const hasLeader = manager.leaderId() !== undefined;
+      response.setHeader("Access-Control-Allow-Origin", "*");
+      sendJson(response, hasLeader ? 200 : 503, { proof: "", hasLeader } satisfies Proof);
+    },
+    admit: async ({ request, response }) => {
+      assertSameOrigin(request, "https");
+      const given = request.headers.authorization?.replace(/^Bearer /, "") ?? "";
+      const token = readUserToken(manager.store.view(), given);
+      if (token === undefined || token.expiresAtMs <= clock.now()) throw invalidToken();
+      const caller = await sessions.callerOf(token);
+      const close = (): void => void response.destroy();
+      if (!response.destroyed) {
+        response.once("close", sessions.open(token, close));
+        response.once("close", clock.setTimer(token.expiresAtMs - clock.now(), close));
+      }
+      const createConnection = (): Socket => {
+        const [near, far] = socketPair();
+        api.serveConnection(far, () => caller);
+        return near;
+      };
+      return { caller, api: { createConnection } };
+    },
+  };
+}

@@ -1,0 +1,27 @@
+import { isPublicAddress } from "@waggle/client/internal";
+import type { Host } from "../../base/addresses.ts";
+import type { NodeContext } from "../../base/context.ts";
+import {
+  addressesLike,
+  addressesOn,
+  type AddressRecord,
+} from "../../peer/network/address-record.ts";
+import { readTypedAddress } from "../../peer/network/typed-address.ts";
+
+/** The address that has replaced a lost one, if the node may adopt it automatically. */
+export function replacementAddressOf(
+  { address: lost, interfaceName, others }: AddressRecord,
+  started: Pick<NodeContext, "listenAddress" | "advertiseAddress">,
+  host: Host,
+): string | undefined {
+  const isDemanded = [started.listenAddress, started.advertiseAddress].some(
+    (text = "") => text !== "" && readTypedAddress(text, "--advertise-addr").host === lost,
+  );
+  const present = addressesOn(interfaceName, addressesLike(lost, host));
+  const [added, ...more] = present.filter((address) => !others.includes(address));
+  if (isDemanded || added === undefined || more.length > 0) return undefined;
+  // Otherwise the new address may replace another one, and the node's own may only be late.
+  if (!others.every((address) => present.includes(address))) return undefined;
+  // A public address would expose traffic that is not encrypted, and a private one is out of reach for nodes elsewhere.
+  return isPublicAddress(added) === isPublicAddress(lost) ? added : undefined;
+}

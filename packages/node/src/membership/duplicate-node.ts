@@ -1,0 +1,53 @@
+import { messageOf } from "../base/errors.ts";
+import type { Identity } from "../base/identity/identity.ts";
+import { COPY_REMINDER_MS } from "../protocols/holder/limits.ts";
+import type { NodeState, DuplicateNode } from "./node-state.ts";
+import type { NodeContext } from "../base/context.ts";
+import { resumeSwarm } from "./resume-swarm.ts";
+import { findOriginal } from "./find-original.ts";
+
+/** Continues the stored membership, unless another process runs with it. That is checked before gossip and Raft start. */
+export async function resumeUnlessDuplicate(
+  context: NodeContext,
+  state: NodeState,
+  identity: Identity,
+): Promise<void> {
+  const address = await findOriginal(context, identity);
+  if (address === undefined) state.member = await resumeSwarm(context, identity);
+  else state.copy = refuse(context, identity, address);
+}
+
+/** Ends the member, because the managers know that another process runs as its node at `address`. Never rejects. */
+export async function stopAsDuplicate(
+  context: NodeContext,
+  state: NodeState,
+  address: string,
+): Promise<void> {
+  const ended = state.inTurn(async () => {
+    const { member } = state;
+    if (member === undefined) return;
+    state.member = undefined;
+    state.copy = refuse(context, member.identity, address);
+    await member.stop({ tasks: "stop" });
+  });
+  await ended.catch((error: unknown) => {
+    context.logger.error("could not stop all parts of the copy", { error: messageOf(error) });
+  });
+}
+
+function refuse(context: NodeContext, identity: Identity, address: string): DuplicateNode {
+  const problem =
+    `Node ${identity.nodeId} already runs at ${address}, so this data directory is a copy. This node runs no tasks.` +
+    " To add this machine to the swarm, run `docker swarm leave` here, then join. To move the node here, stop it there," +
+    " copy its data directory again, and restart this node.";
+  context.logger.error(problem);
+  // The original node reports this duplicate only while it keeps getting these requests.
+  const remindLater = (): (() => void) =>
+    context.platform.clock.setTimer(COPY_REMINDER_MS, remind, { ref: false });
+  const remind = (): void => {
+    cancel = remindLater();
+    void findOriginal(context, identity);
+  };
+  let cancel = remindLater();
+  return { problem, stop: () => cancel() };
+}

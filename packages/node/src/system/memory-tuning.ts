@@ -1,0 +1,99 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import type * as V8 from "node:v8";
+import {
+  HEAP_BUSY_CPU_SHARE,
+  HEAP_BUSY_MS,
+  HEAP_CHECK_MS,
+  HEAP_LARGE_BYTES,
+  HEAP_YOUNG_BYTES_MAX,
+  OOM_SCORE_GAP,
+  OOM_SCORE_OF_NODE,
+  SMALL_MACHINE_BYTES,
+} from "../base/limits.ts";
+
+const OOM_SCORE_FILE = "/proc/self/oom_score_adj";
+
+// V8 reads these flags at each decision, so they also work after the start. None of them limits the heap.
+/** The young generation keeps its size, and a full collection comes when the heap has grown by a third. */
+const COMPACT_HEAP = "--semi-space-growth-factor=1 --optimize-for-size";
+const RELAXED_HEAP = "--semi-space-growth-factor=2 --no-optimize-for-size";
+/** A relaxed heap whose young generation is large enough. */
+const GROWN_HEAP = "--semi-space-growth-factor=1 --no-optimize-for-size";
+/** Only code that runs very often is compiled. Node 20 lacks these flags. */
+const LATE_COMPILERS = "--invocation-count-for-maglev=5000 --invocation-count-for-turbofan=20000";
+
+/** Sizes the heap of a process that runs only a node, and protects the process from the kernel's OOM killer. */
+export async function fitProcessToMemory(memoryBytes?: number): Promise<void> {
+  lowerOomScore();
+  // Client commands load this file too, and must start fast.
+  const v8 = await import("node:v8");
+  memoryBytes ??= (await import("@waggle/relay/internal")).memoryBytes();
+  // V8 counts dead buffers as used until its background thread frees them. Copying an image would cause a full GC per 32 MB.
+  v8.setFlagsFromString(`--no-concurrent-array-buffer-sweeping ${COMPACT_HEAP}`);
+  if (memoryBytes > SMALL_MACHINE_BYTES) adaptHeapToLoad(v8);
+  else {
+    v8.setFlagsFromString("--no-sparkplug");
+    if (Number.parseInt(process.versions.node) >= 22) v8.setFlagsFromString(LATE_COMPILERS);
+  }
+}
+
+/** Switches between a compact heap, which needs more garbage collections, and a relaxed one while the process is busy or has a large state. Collections trigger the checks, so an idle process needs no timer. */
+export function adaptHeapToLoad(
+  v8: Pick<typeof V8, "getHeapSpaceStatistics" | "getHeapStatistics" | "setFlagsFromString">,
+  onCollection = (call: () => void): void => new PerformanceObserver(call).observe({ type: "gc" }),
+): void {
+  let flags = COMPACT_HEAP;
+  let isRelaxed = false;
+  let checkedAtMs = performance.now();
+  /** The start does not count as work. */
+  let checkedCpuMs: number | undefined;
+  let busyMs = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const setFlags = (): void => {
+    const young = v8.getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+    const relaxed = (young?.space_size ?? 0) < HEAP_YOUNG_BYTES_MAX ? RELAXED_HEAP : GROWN_HEAP;
+    const wanted = isRelaxed ? relaxed : COMPACT_HEAP;
+    if (wanted !== flags) v8.setFlagsFromString((flags = wanted));
+  };
+  const check = (): void => {
+    const { user, system } = process.cpuUsage();
+    const [nowMs, cpuMs] = [performance.now(), (user + system) / 1_000];
+    const extraMs = cpuMs - (checkedCpuMs ?? cpuMs) - (nowMs - checkedAtMs) * HEAP_BUSY_CPU_SHARE;
+    [checkedAtMs, checkedCpuMs] = [nowMs, cpuMs];
+    busyMs = Math.min(Math.max(0, busyMs + extraMs), 2 * HEAP_BUSY_MS);
+    const isBusy = busyMs > (isRelaxed ? 0 : HEAP_BUSY_MS);
+    isRelaxed = isBusy || v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
+    setFlags();
+    // No collection shows the end of the work.
+    clearTimeout(timer);
+    if (isBusy) timer = setTimeout(check, HEAP_CHECK_MS).unref();
+  };
+  onCollection(() => {
+    if (performance.now() - checkedAtMs >= HEAP_CHECK_MS) check();
+    // The young generation may double with each collection.
+    else setFlags();
+  });
+}
+
+/** Lowers this process's OOM score. The relay and the other helpers inherit the score. A score that the operator has set stays. */
+export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
+  try {
+    if (readOomScore(file) === 0) writeFileSync(file, String(OOM_SCORE_OF_NODE));
+  } catch {
+    // It needs CAP_SYS_RESOURCE. Without that, the scores of the tasks are raised.
+  }
+}
+
+/** The OOM score at which the kernel ends a task before this process. `undefined` if the system has no such scores. */
+export function oomScoreOfTasks(file: string = OOM_SCORE_FILE): number | undefined {
+  const own = readOomScore(file);
+  return own === undefined ? undefined : Math.min(Math.max(0, own + OOM_SCORE_GAP), 1_000);
+}
+
+function readOomScore(file: string): number | undefined {
+  try {
+    return Number(readFileSync(file, "utf8"));
+  } catch {
+    return undefined;
+  }
+}

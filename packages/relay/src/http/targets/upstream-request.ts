@@ -1,0 +1,353 @@
+import type { Duplex } from "node:stream";
+import { messageOf } from "../../errors.ts";
+import type { Backlogs, Flow } from "../../forward/backlogs.ts";
+import type { Route } from "../../http-types.ts";
+import {
+  ATTEMPTS_MAX,
+  BACKLOG_BYTES,
+  BODY_BYTES_MIN,
+  BODY_TIMEOUT_MS,
+  HTTP_READ_BYTES,
+  INTERIM_RESPONSES_MAX,
+  LEFT_TARGET_TIMEOUT_MS,
+  LINGER_MS,
+  RECENT_CONNECTION_MS,
+  RETRIES_MAX,
+  TARGET_TIMEOUT_MS,
+} from "../../limits.ts";
+import type { Target } from "../../types.ts";
+import { type LocalResponse, REFUSALS } from "../local-responses.ts";
+import type { Exchange, ExchangeObserver, ResponseHead } from "../clients/exchange.ts";
+import type { Request } from "../clients/request.ts";
+import type { Fields } from "../fields.ts";
+import type { RouteCounters } from "../route-counters.ts";
+import type { ResponseTallies } from "../response-tallies.ts";
+import { TICK_MS } from "../ticks.ts";
+import type { Connection, ResponseReceiver, RequestSender } from "./connection.ts";
+import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";
+import type { HeldRequests, HeldRequest } from "./held-requests.ts";
+
+export interface CallOptions {
+  readonly exchange: Exchange;
+  readonly request: Request;
+  readonly route: Route;
+  readonly connections: ConnectionPool;
+  readonly held: HeldRequests;
+  readonly backlogs: Backlogs;
+  readonly counters: RouteCounters;
+  readonly tallies: ResponseTallies;
+  /** Called once, when the exchange has ended. */
+  readonly onClose: () => void;
+}
+
+const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"]);
+
+/** Proxies one request to a target of its route, and the response back. Bodies are streamed, not buffered. */
+export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
+  readonly #options: CallOptions;
+  readonly #exchange: Exchange;
+  #pool: { readonly protocol: "tcp"; readonly pool: string };
+  readonly #dialect: UpstreamProtocol;
+  readonly #isRepeatable: boolean;
+  readonly #upload: Flow;
+  readonly #download: Flow;
+  #answerBytes: number | undefined;
+  /** Why the last target failed. */
+  #cause: string | undefined;
+  /** The targets that could not be reached. */
+  #tried: Target[] = [];
+  /** The target, if the request went over a new connection. */
+  #dialed: Target | undefined;
+  #targetId = "";
+  /** Time since the target left its pool. */
+  #leftMs = 0;
+  #sender: RequestSender | undefined;
+  /** Incremented when a sender is abandoned. */
+  #generation = 0;
+  /** Present if the request has had to wait for a target. */
+  #waiter: HeldRequest | undefined;
+  #dialStartMs: number | undefined;
+  #repeats = 0;
+  #interims = 0;
+  #bodyBytes = 0;
+  /** Time since the body last made progress, and its bytes at that time. */
+  #waitedMs = 0;
+  #progressBytes = 0;
+
+  constructor(options: CallOptions) {
+    const { exchange, request, route } = options;
+    const { address, network, scheme } = exchange.origin;
+    this.#options = options;
+    this.#exchange = exchange;
+    this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
+    this.#dialect = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
+    this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
+    const drop = (): void => this.#drop();
+    this.#upload = { client: network, drop };
+    this.#download = { client: network, drop };
+    exchange.observer = this;
+    request.fields.push(
+      ["X-Forwarded-For", address],
+      ["X-Forwarded-Proto", scheme],
+      ["X-Forwarded-Host", request.authority],
+    );
+  }
+
+  /** Starts the request after the event loop has read all ready sockets. Batched writes use less CPU than writes interleaved with reads. */
+  start(): void {
+    setImmediate(() => {
+      const { held, route } = this.#options;
+      if (this.#exchange.state !== "waiting") return;
+      if (held.hasQueue(route.id)) this.#hold();
+      else this.#tryNext();
+    });
+  }
+
+  /** Sends the request to the next target. */
+  #tryNext(): void {
+    const { connections } = this.#options;
+    const tried = this.#tried.map(({ id }) => id);
+    const target = connections.balancer.pools.choose(this.#pool, tried, performance.now());
+    if (target === undefined || tried.length >= ATTEMPTS_MAX) {
+      if (target === undefined) this.#hold();
+      else this.#refuse(REFUSALS.unreachable, this.#cause);
+      return;
+    }
+    this.#targetId = target.id;
+    this.#leftMs = 0;
+    const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
+    const kept = this.#repeats > 0 ? undefined : connections.take(target, this.#dialect, idleMsMax);
+    if (kept === undefined) void this.#dial(target);
+    else this.#send(kept);
+  }
+
+  onInterim(status: number, fields: Fields): void {
+    if (this.#exchange.state === "waiting" && this.#interims++ < INTERIM_RESPONSES_MAX)
+      this.#exchange.sendInterim(status, fields);
+  }
+
+  onHead(head: ResponseHead): void {
+    this.#leaveLine();
+    this.#answerBytes = head.length;
+    try {
+      this.#exchange.start(head);
+      this.#tally(head.status);
+    } catch (error) {
+      this.#refuse(REFUSALS.badAnswer, `the target's answer is invalid: ${messageOf(error)}`);
+    }
+  }
+
+  onBody(chunk: Buffer): boolean {
+    if (this.#exchange.write(chunk)) return true;
+    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#answerBytes);
+    return false;
+  }
+
+  onPause(): void {
+    if (this.#exchange.state === "answering") this.#exchange.flush();
+  }
+
+  onEnd(trailers?: Fields): void {
+    this.#release();
+    this.#exchange.end(trailers);
+  }
+
+  onUpgrade(fields: Fields, target: Duplex): void {
+    this.#leaveLine();
+    this.#release();
+    this.#tally(101);
+    const client = this.#exchange.upgrade(fields);
+    this.#pipe(client, target, this.#upload);
+    this.#pipe(target, client, this.#download);
+    client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
+    target.on("close", () => client.end());
+    // The other side gets some time to close too.
+    const closeBoth = (): void => {
+      for (const side of [client, target]) side.destroy();
+    };
+    for (const side of [client, target])
+      side.once("close", () => setTimeout(closeBoth, LINGER_MS).unref());
+  }
+
+  onFailure(cause: string, isSilent: boolean): void {
+    this.#cause = cause;
+    this.#release();
+    if (isSilent && this.#dialed !== undefined)
+      this.#options.connections.balancer.markFailed(this.#dialed);
+    if (isSilent && this.#isRepeatable && this.#repeats++ < RETRIES_MAX) this.#tryNext();
+    else this.#refuse(REFUSALS.badAnswer, cause);
+  }
+
+  onTargetDrain(): void {
+    this.#waitedMs = 0;
+    this.#options.backlogs.remove(this.#upload);
+    this.#exchange.body.resume();
+  }
+
+  onClientDrain(): void {
+    this.#options.backlogs.remove(this.#download);
+    this.#sender?.resumeAnswer();
+  }
+
+  onClientClose(): void {
+    this.#release()?.cancel();
+    this.#leaveLine();
+    this.#options.backlogs.remove(this.#upload);
+    this.#options.backlogs.remove(this.#download);
+    this.#options.onClose();
+  }
+
+  tick(): void {
+    const { state, body, isComplete } = this.#exchange;
+    const isStreamed = this.#options.request.isGrpc && this.#dialect === "h2c";
+    if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
+    if (this.#isRepeatable && this.#repeats < RETRIES_MAX) this.#watchTarget();
+    if (this.#bodyBytes - this.#progressBytes >= BODY_BYTES_MIN) {
+      this.#progressBytes = this.#bodyBytes;
+      this.#waitedMs = 0;
+    }
+    this.#waitedMs += TICK_MS;
+    if (isComplete || body.isPaused()) {
+      if (this.#waitedMs > TARGET_TIMEOUT_MS) this.#refuse(REFUSALS.slowTarget);
+    } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
+  }
+
+  #leaveLine(): void {
+    if (this.#waiter !== undefined) this.#options.held.remove(this.#waiter);
+  }
+
+  #hold(): void {
+    this.#leaveLine();
+    const { held, route, request, counters, backlogs } = this.#options;
+    backlogs.remove(this.#upload);
+    this.#waiter = {
+      route,
+      request,
+      client: this.#exchange.origin.network,
+      windowBytes: this.#exchange.windowBytes,
+      counters,
+      sinceMs: this.#waiter?.sinceMs ?? performance.now(),
+      tried: this.#tried,
+      failure: this.#tried.length + this.#repeats > 0 ? REFUSALS.unreachable : REFUSALS.noTarget,
+      connectingMs: () =>
+        this.#dialStartMs === undefined ? 0 : performance.now() - this.#dialStartMs,
+      resume: (pool) => {
+        this.#pool = { protocol: "tcp", pool };
+        this.#tried = [];
+        if (this.#exchange.state === "waiting") this.#tryNext();
+      },
+      refuse: (answer) =>
+        this.#refuse(answer, answer === REFUSALS.unreachable ? this.#cause : undefined),
+    };
+    held.add(this.#waiter);
+  }
+
+  /** Monitors the target, because a keep-alive connection to a dead host reports no error for many minutes. */
+  #watchTarget(): void {
+    const { pools } = this.#options.connections.balancer;
+    this.#leftMs = pools.has(this.#pool, this.#targetId) ? 0 : this.#leftMs + TICK_MS;
+    if (this.#leftMs <= LEFT_TARGET_TIMEOUT_MS || pools.sizeOf(this.#pool) === 0) return;
+    this.#release()?.cancel();
+    this.#cause = "the target has left its pool, and does not answer";
+    this.#repeats++;
+    this.#tryNext();
+  }
+
+  async #dial(target: Target): Promise<void> {
+    const { connections } = this.#options;
+    this.#dialStartMs = performance.now();
+    this.#addUploadBacklog();
+    const attempt = this.#tried.length + 1;
+    const upstream = await connections.balancer.attempt(target, attempt, HTTP_READ_BYTES);
+    this.#dialStartMs = undefined;
+    if (this.#exchange.state !== "waiting") {
+      if (typeof upstream !== "string") upstream.abort();
+    } else if (typeof upstream === "string") {
+      this.#cause = upstream;
+      this.#tried.push(target);
+      this.#tryNext();
+    } else {
+      this.#dialed = target;
+      this.#send(connections.add(target, this.#dialect, upstream));
+    }
+  }
+
+  #send(connection: Connection): void {
+    const { request } = this.#options;
+    const generation = this.#generation;
+    const sender = connection.send(request, this, this.#exchange.upgradeTo);
+    // A new connection can fail, or respond, during that call.
+    if (generation !== this.#generation) return;
+    this.#sender = sender;
+    if (request.bodyBytes !== 0) this.#sendBody();
+  }
+
+  #sendBody(): void {
+    const { request, route, backlogs } = this.#options;
+    const { body } = this.#exchange;
+    backlogs.remove(this.#upload);
+    if (request.expectsContinue && this.#exchange.state === "waiting")
+      this.#exchange.sendInterim(100, []);
+    body.on("data", (chunk: Buffer) => {
+      this.#bodyBytes += chunk.length;
+      if (this.#bodyBytes > (route.bodyBytesMax ?? Infinity)) this.#refuse(REFUSALS.largeBody);
+      else if (this.#sender?.sendBody(chunk) === false) {
+        body.pause();
+        this.#addUploadBacklog();
+      }
+    });
+    const end = (): void => {
+      if (this.#exchange.isComplete) this.#sender?.sendEnd();
+    };
+    if (body.readableEnded) end();
+    else body.on("end", end);
+  }
+
+  /** Releases the connection, which may then serve another request. */
+  #release(): RequestSender | undefined {
+    const sender = this.#sender;
+    this.#sender = undefined;
+    this.#generation++;
+    return sender;
+  }
+
+  #pipe(source: Duplex, destination: Duplex, flow: Flow): void {
+    // Before the listener of `pipe`, which may fill the buffer again.
+    destination.on("drain", () => this.#options.backlogs.remove(flow));
+    source.on(
+      "pause",
+      () => destination.writableNeedDrain && this.#addBacklog(flow, BACKLOG_BYTES),
+    );
+    source.pipe(destination);
+  }
+
+  #addUploadBacklog(): void {
+    const { bodyBytes } = this.#options.request;
+    if (bodyBytes !== 0)
+      this.#addBacklog(this.#upload, BACKLOG_BYTES + this.#exchange.windowBytes, bodyBytes);
+  }
+
+  /** Accounts for a stalled buffer. A short body counts as three times its size: as read, as copied, and as encrypted. */
+  #addBacklog(flow: Flow, bytesMax: number, bodyBytes = Infinity): void {
+    if (this.#exchange.state !== "closed")
+      this.#options.backlogs.add(flow, Math.min(bytesMax, 3 * bodyBytes));
+  }
+
+  #drop(): void {
+    this.#release()?.cancel();
+    this.#exchange.respond(REFUSALS.noMemory, undefined, this.#targetId);
+  }
+
+  #tally(status: number): void {
+    const { tallies, route, request, exchange } = this.#options;
+    const source = { route: route.id, target: this.#targetId, client: exchange.origin.network };
+    tallies.count(source, status, request.target);
+  }
+
+  #refuse(answer: LocalResponse, cause?: string): void {
+    if (this.#exchange.state === "waiting") this.#tally(answer.status);
+    this.#release()?.cancel();
+    if (this.#exchange.state !== "answered")
+      this.#exchange.respond(answer, cause, this.#targetId || undefined);
+  }
+}

@@ -1,0 +1,16 @@
+import { type TimeSliceClock, TimeSlicer } from "@waggle/swarm-state/turns";
+import { TIME_SLICE_MS } from "../limits.ts";
+
+const eventLoop: TimeSliceClock = {
+  now: () => performance.now(),
+  nextTurn: (call) => {
+    const immediate = setImmediate(call);
+    return () => clearImmediate(immediate);
+  },
+};
+
+/** The time slicer shared by all log reads and `/proc` reads of this process. */
+export const logSlicer: TimeSlicer = new TimeSlicer(eventLoop, TIME_SLICE_MS);
+
+/** Limits tasks to one spawn per event-loop iteration, because forking blocks the event loop. */
+export const launchSlicer: TimeSlicer = new TimeSlicer(eventLoop, TIME_SLICE_MS, 1);

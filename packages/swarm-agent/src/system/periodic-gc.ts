@@ -1,0 +1,29 @@
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { isMainThread } from "node:worker_threads";
+import { GC_INTERVAL_BYTES, THREAD_GC_INTERVAL_BYTES } from "../limits.ts";
+
+let collect: ((options?: { type: "minor" }) => void) | undefined;
+let bytesLeft = GC_INTERVAL_BYTES;
+
+/**
+ * Passes buffers through, and periodically forces a garbage collection. Otherwise V8 lets each thread pile up 64 MB of them, and the
+ * process keeps that memory. In a tight heap, Node 24 starts a full collection for every few megabytes instead.
+ *
+ * Only a full collection frees the buffers of zlib's streams. It would stall the main thread, so copies use those in other threads.
+ */
+export async function* withPeriodicGc(
+  parts: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  for await (const part of parts) {
+    yield part;
+    if ((bytesLeft -= part.length) > 0) continue;
+    if (collect === undefined) setFlagsFromString("--expose-gc");
+    collect ??= runInNewContext("gc") as NonNullable<typeof collect>;
+    if (isMainThread) collect({ type: "minor" });
+    else collect();
+    bytesLeft = isMainThread
+      ? GC_INTERVAL_BYTES
+      : THREAD_GC_INTERVAL_BYTES + getHeapStatistics().used_heap_size;
+  }
+}

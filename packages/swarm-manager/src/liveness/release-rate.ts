@@ -1,0 +1,30 @@
+import {
+  FEW_HELD_SHARE_MAX,
+  HOLD_MS,
+  HOLD_MS_MAX,
+  OVERLOADED_RELEASE_INTERVAL_MS,
+  OVERLOADED_RELEASE_SHARE,
+  RELEASE_ALL_MS,
+  RELEASE_INTERVAL_MS,
+} from "./limits.ts";
+
+interface ReleaseRate {
+  /** The longest hold, if other nodes keep returning or the leader is busy. */
+  readonly holdMsMax: number;
+  /** The average time between the releases of two nodes. */
+  readonly intervalMs: number;
+  /** How many nodes may be released together after a pause. */
+  readonly burst: number;
+}
+
+/** How fast the rate limiter releases `held` nodes in a swarm of `size` nodes. */
+export function releaseRateOf(held: number, size: number, isOverloaded: boolean): ReleaseRate {
+  const share = Math.max(1, Math.floor(size * OVERLOADED_RELEASE_SHARE));
+  const slowestMs = OVERLOADED_RELEASE_INTERVAL_MS / share;
+  const intervalMs = Math.ceil(
+    isOverloaded ? slowestMs : Math.min(slowestMs, RELEASE_INTERVAL_MS, RELEASE_ALL_MS / held),
+  );
+  return held <= size * FEW_HELD_SHARE_MAX
+    ? { holdMsMax: HOLD_MS, intervalMs, burst: share }
+    : { holdMsMax: HOLD_MS_MAX, intervalMs, burst: 1 };
+}

@@ -1,0 +1,65 @@
+import { indexEntry } from "../core/table.ts";
+import { StoreError } from "../errors.ts";
+import { slotOfEntry, slotOfKind, slotOfObject } from "./conflicts.ts";
+import type { Row } from "./row.ts";
+import type { ReadRecorder } from "./view.ts";
+
+/** The read set of one run of a transaction function. */
+export class ReadSet implements ReadRecorder {
+  readonly slots: Set<number> = new Set<number>();
+  /** See `ReadWriteSet.searched`. */
+  readonly searched: Set<number> = new Set<number>();
+  /** The objects that the function has got. */
+  readonly rows: Set<Row> = new Set<Row>();
+  /** Whether it has tried to read a write whose schema is still running. */
+  isInterrupted = false;
+  #last: Map<string, Row> | undefined;
+  /** The ids of such writes, by kind. */
+  #pending: Map<string, Set<string>> | undefined;
+
+  object(kind: string, id: string): void {
+    this.slots.add(slotOfObject(kind, id));
+  }
+
+  kind(kind: string): void {
+    this.slots.add(slotOfKind(kind));
+  }
+
+  key(kind: string, index: string, key: string): void {
+    this.slots.add(slotOfEntry(kind, indexEntry(index, key)));
+    this.searched.add(slotOfKind(kind));
+    this.search(kind, "");
+  }
+
+  row(row: Row): void {
+    if (this.isPending(row)) this.#interrupt();
+    this.rows.add(row);
+    (this.#last ??= new Map()).set(row.kind, row);
+  }
+
+  search(kind: string, after: string): void {
+    for (const id of this.#pending?.get(kind) ?? []) if (id > after) this.#interrupt();
+  }
+
+  lastOf(kind: string): Row | undefined {
+    return this.#last?.get(kind);
+  }
+
+  isPending({ kind, id }: Row): boolean {
+    return this.#pending?.get(kind)?.has(id) === true;
+  }
+
+  addPending(kind: string, id: string): void {
+    this.#pending ??= new Map();
+    this.#pending.set(kind, (this.#pending.get(kind) ?? new Set<string>()).add(id));
+  }
+
+  clearPending(): void {
+    this.#pending = undefined;
+  }
+
+  #interrupt(): never {
+    this.isInterrupted = true;
+    throw new StoreError("busy", "the schema has not answered yet; the transaction will run again");
+  }
+}

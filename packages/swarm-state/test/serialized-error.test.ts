@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { deserializeError, type SerializedError, serializeError } from "../src/serialized-error.ts";
+import { TaskAccessError } from "../src/task-access.ts";
+
+function overTheWire(error: unknown): TaskAccessError {
+  const sent = JSON.parse(JSON.stringify(serializeError(error))) as SerializedError;
+  return deserializeError(sent, { id: "id-of-b", hostname: "b" });
+}
+
+it("keeps the reason, whatever the message says, and names the node", () => {
+  const error = new TaskAccessError("failed", "other words", { reason: "disk-full" });
+  expect(overTheWire(error)).toMatchObject({
+    code: "failed",
+    reason: "disk-full",
+    nodeId: "id-of-b",
+    message: "node b: other words",
+  });
+});
+
+it("gives a reason to the system's error of a full disk", () => {
+  const error = Object.assign(new Error("other words"), { code: "ENOSPC" });
+  expect(overTheWire(error)).toMatchObject({ code: "failed", reason: "disk-full" });
+});
+
+it.each([
+  ["its disk is full: a copy leaves 500 MB and 5 % of the inodes free", "disk-full"],
+  ["ENOSPC: no space left on device, write", "disk-full"],
+  ["cannot copy changes, because it has no GNU cp", "cannot-copy-changes"],
+  ["the changed files could not be read in a pause of 5 s.", "pause-too-short"],
+  ["extraction point /a is not a directory", "not-a-directory"],
+  ["the copy is incomplete", undefined],
+])("finds the reason in the message of an earlier release: %s", (message, reason) => {
+  expect(deserializeError({ code: "failed", message }).reason).toBe(reason);
+});
+
+it("ignores a reason of a later release, and does not read its message", () => {
+  const sent = { code: "failed", message: "its disk is full", reason: "quota" } as const;
+  expect(deserializeError(sent).reason).toBeUndefined();
+});

@@ -1,0 +1,135 @@
+import type { Socket } from "node:net";
+import { connect, TLSSocket } from "node:tls";
+import type { Address } from "../address.ts";
+import { isTransportError, TransportError } from "../errors.ts";
+import { warn } from "../internal/callbacks.ts";
+import { requireType } from "../internal/argument-checks.ts";
+import { KEEP_ALIVE_DELAY_MS } from "../node/limits.ts";
+import type {
+  CreateConnection,
+  DialLayer,
+  ListenLayer,
+  SocketLayer,
+} from "../node/socket-layer.ts";
+import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
+import { TlsNodeConnection } from "./connection.ts";
+import type { ResolvedCredentials } from "./credentials.ts";
+import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
+import { type AuthorizePeer, keyIdOf, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
+
+/** TLS between TCP and frames. */
+export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
+  readonly #settings: TlsSettings;
+  readonly #authorize: AuthorizePeer;
+  /** Created by the first listener, because its TLS context takes a millisecond. */
+  #acceptor: TlsAcceptor | undefined;
+  #credentials: ResolvedCredentials;
+
+  constructor(settings: TlsSettings, credentials: ResolvedCredentials, authorize: AuthorizePeer) {
+    this.#settings = settings;
+    this.#credentials = credentials;
+    this.#authorize = authorize;
+  }
+
+  get credentials(): ResolvedCredentials {
+    return this.#credentials;
+  }
+
+  set credentials(credentials: ResolvedCredentials) {
+    this.#acceptor?.setCredentials(credentials);
+    this.#credentials = credentials;
+  }
+
+  dialer(options: TlsDialOptions): DialLayer<TlsNodeConnection> {
+    const { protocol, authorize = this.#authorize } = options;
+    requireType(authorize, "authorize", "function");
+    const { context, roots } = this.#credentials;
+    return {
+      connect: (tcpOptions) => {
+        const socket = connect({
+          ...tcpOptions,
+          secureContext: context,
+          ALPNProtocols: [ALPN_NAME],
+          // Certificates name nodes, not hosts. `identify` checks them.
+          servername: "",
+          checkServerIdentity: () => undefined,
+          rejectUnauthorized: false,
+        });
+        // TLS sockets ignore these options of `connect`.
+        socket.once("connect", () => {
+          socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_DELAY_MS);
+        });
+        return socket;
+      },
+      security: { event: "secureConnect", timeoutMs: this.#settings.answerTimeoutMs },
+      identify: (socket, to) => {
+        const secured = tlsSocket(socket);
+        if (secured.alpnProtocol !== ALPN_NAME) {
+          throw new TransportError("protocol", `the peer does not use ${ALPN_NAME}`, {
+            address: to,
+          });
+        }
+        const peer = readPeer(secured, roots);
+        const keyId = authorizeListener(authorize, peer, protocol, to);
+        return (framed, settings) =>
+          new TlsNodeConnection(framed, settings, { protocol, keyId, peer });
+      },
+    };
+  }
+
+  listener(
+    options: Pick<TlsListenOptions, "address" | "authorize">,
+  ): ListenLayer<TlsNodeConnection> {
+    const { authorize = this.#authorize } = options;
+    requireType(authorize, "authorize", "function");
+    const acceptor = (this.#acceptor ??= new TlsAcceptor(this.#credentials, this.#settings));
+    return {
+      kind: "tls",
+      secure: (socket) => acceptor.secure(socket),
+      identify: (socket): CreateConnection<TlsNodeConnection> => {
+        const peer = readPeer(tlsSocket(socket), this.#credentials.roots);
+        return (framed, settings, protocol) => {
+          const keyId = authorizeDialer(authorize, peer, protocol);
+          return new TlsNodeConnection(framed, settings, { protocol, keyId, peer });
+        };
+      },
+    };
+  }
+}
+
+function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
+  try {
+    return keyIdOf(authorize, peer, protocol);
+  } catch (error) {
+    const refusal = refusalOf(error);
+    // The dialer learns nothing of other errors than refusals.
+    warn(authorize, "authorize", refusal);
+    throw refusal;
+  }
+}
+
+/** Adds the address to the error, and turns other errors into `unauthenticated`. */
+function authorizeListener(
+  authorize: AuthorizePeer,
+  peer: TlsPeer,
+  protocol: string,
+  address: Address,
+): string {
+  try {
+    return keyIdOf(authorize, peer, protocol);
+  } catch (error) {
+    const refusal = refusalOf(error);
+    const reason = isTransportError(refusal) ? refusal.reason : undefined;
+    const text = error instanceof Error ? error.message : String(error);
+    throw new TransportError("unauthenticated", `this node refused the peer: ${text}`, {
+      address,
+      cause: error,
+      ...(reason === undefined ? {} : { reason }),
+    });
+  }
+}
+
+function tlsSocket(socket: Socket): TLSSocket {
+  if (socket instanceof TLSSocket) return socket;
+  throw new TypeError("expected a TLS socket");
+}
