@@ -26,7 +26,7 @@ const api = createControlApi({
   membership: { canRemoveManager: () => true },
 });
 
-/** Prints the CPU time of a call, and that of its longest turn of the event loop. */
+/** Prints the CPU time of a call, and that of its longest event-loop iteration. */
 async function measure(
   name: string,
   call: () => Promise<{ readonly summary: string }>,
@@ -35,7 +35,7 @@ async function measure(
   const longestTurnMs = watchEventLoop();
   const { summary } = await call();
   const totalMs = processorMs() - startMs;
-  // Lets the watch see the last turn.
+  // Lets the watch see the last event-loop iteration.
   await setTimeout(5);
   console.log(
     `${name}: ${Math.round(totalMs)} ms, longest turn ${Math.round(longestTurnMs())} ms. ${summary}`,

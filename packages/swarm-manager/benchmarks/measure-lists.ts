@@ -5,7 +5,7 @@ import type { SwarmStore } from "@waggle/swarm-state";
 import { clock, newId } from "./planning-swarm.ts";
 import { processorMs, watchEventLoop } from "./processor-time.ts";
 
-/** CPU time of the control API in milliseconds. The Engine API then sends the list in short turns. */
+/** CPU time of the control API in milliseconds. The Engine API then sends the list in short time slices. */
 export interface ListFigures {
   /** 100 tasks from the middle of the list. */
   readonly pageMs: number;
@@ -34,7 +34,7 @@ export async function measureLists(store: SwarmStore): Promise<ListFigures> {
   };
   const stopWatching = watchEventLoop();
   const all = await api.listTasks();
-  // Lets the watch see the last turn.
+  // Lets the watch see the last event-loop iteration.
   await setTimeout(5);
   return {
     allPauseMs: stopWatching(),

@@ -14,7 +14,7 @@ export async function measureRestore(store: SwarmStore): Promise<number> {
   const follower = createSwarmStore({ proposer: createLocalProposer(), now: () => clock.now() });
   const stopWatching = watchEventLoop();
   await follower.restore(store.view().index, readFromDisk());
-  // Lets the watch see the last turn.
+  // Lets the watch see the last event-loop iteration.
   await setTimeout(5);
   return stopWatching();
 }

@@ -33,7 +33,7 @@ export interface PlanningTime {
   readonly longest: number;
 }
 
-/** The planners of a leader with a store of their own. Agents are simulated: their tasks start at once. */
+/** The planners of a leader with a store of their own. Agents are simulated: their tasks start immediately. */
 export class PlanningSwarm {
   readonly store: SwarmStore;
   readonly #loop: PlannerLoop;
@@ -106,7 +106,7 @@ export class PlanningSwarm {
     }
   }
 
-  /** From now on, agents start and stop tasks at once. Returns a function that ends this. */
+  /** From now on, agents start and stop tasks immediately. Returns a function that ends this. */
   followAssignments(): () => void {
     return this.store.subscribe(({ changes }) => {
       for (const { object } of changes) {

@@ -14,7 +14,7 @@ export function processorMs(): number {
   return (user + system) / 1_000;
 }
 
-/** Returns a function that returns the longest time between two turns of the event loop, in CPU time. */
+/** Returns a function that returns the longest time between two event-loop iterations, in CPU time. */
 export function watchEventLoop(): () => number {
   let longestMs = 0;
   let lastMs = processorMs();

@@ -10,8 +10,7 @@ export interface Clock {
   /** Calls `call` once after the delay. Returns a cancel function. */
   setTimer(delayMs: number, call: () => void): () => void;
   /**
-   * Calls `call` once, after the process has handled the input that has arrived, as `setImmediate` does. Long work pauses
-   * with it. Default: a timer without a delay, which may run before that input.
+   * Calls `call` once, after the process has handled the input that has arrived, as `setImmediate` does. Long computations use it to yield. Default: a timer without a delay, which may run before that input.
    */
   soon?(call: () => void): void;
 }

@@ -109,7 +109,7 @@ export function callerWrites(writes: Methods<AnyWrite>): WriteMethods<CallerWrit
   };
 }
 
-/** Looks up the wrapped method. A call on behalf of one user cannot impersonate another. */
+/** Looks up the wrapped method. Nested `readAs` and `writeAs` calls are refused, so that one user cannot impersonate another. */
 function methodOf<T>(methods: Methods<T>, name: string, { caller }: ControlContext): T {
   const method =
     caller === undefined && Object.hasOwn(methods(), name) ? methods()[name] : undefined;

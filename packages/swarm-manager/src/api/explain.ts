@@ -20,7 +20,7 @@ export interface ExplainReads {
 }
 
 /**
- * The reads `explain` and `previewChange`. Both work on a fork of the state, so that they can pause for other requests and still see one state. They are rarely
+ * The reads `explain` and `previewChange`. Both work on a fork of the state, so that they can yield to other requests and still see a consistent snapshot. They are rarely
  * used, so their code is loaded on demand.
  */
 export const explainReads: ReadMethods<ExplainReads> = {

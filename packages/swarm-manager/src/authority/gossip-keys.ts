@@ -13,8 +13,7 @@ export function gossipKeysDueMs(keys: SwarmKeys): number {
 }
 
 /**
- * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key
- * follows its own age, so further removals do not delay the exclusion of an earlier node.
+ * Performs the steps of the gossip key rotation that are due. First all nodes accept a new key, then they send with it, then they refuse older keys. Each key advances by its own age, so removing more nodes does not delay locking out a node that was removed earlier.
  */
 export function rotateGossipKeys(
   keys: SwarmKeys,

@@ -63,7 +63,7 @@ export function issueProvisional(
   const cluster = requireAuthority(view);
   const node = requireMember(view, key.nodeId);
   const isManagerKey = node.certificate?.managerKeys.some(({ keyHash }) => keyHash === key.keyHash);
-  // The key of its last renewal is missing if this manager does not know that the entry was committed.
+  // Also accept a newer key: this manager may not have applied the log entry of the node's last renewal yet.
   const isNewer = (key.notBeforeMs ?? 0) > (node.certificate?.notBeforeMs ?? Infinity);
   if (roleOf(node) !== "manager" || (isManagerKey !== true && !isNewer)) return undefined;
   const signed = sign(cluster, node, { request, validityMs: NODE_CERTIFICATE_MS_MIN }, crypto);

@@ -1,4 +1,4 @@
-/** Shortest validity of node certificates, in milliseconds: one hour. Provisional certificates have it too. */
+/** Shortest validity of node certificates, in milliseconds: one hour. This is also the validity of provisional certificates. */
 export const NODE_CERTIFICATE_MS_MIN = 3_600_000;
 
 /** Root rotations that a node can miss. After more, it must join again. */

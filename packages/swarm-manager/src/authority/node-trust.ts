@@ -7,7 +7,7 @@ export function roleOf({ spec, manager }: Node): NodeRole {
   return manager === undefined ? spec.role : "manager";
 }
 
-/** `Trust.swarmSize`. It is rounded, so that it rarely changes. */
+/** Computes `Trust.swarmSize`: the node count, rounded up to a power of two so that it rarely changes. */
 export function swarmSizeOf(view: View): number {
   return 2 ** Math.ceil(Math.log2(Math.max(1, view.count("node"))));
 }

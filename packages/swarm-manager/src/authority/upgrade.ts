@@ -31,7 +31,7 @@ export function createAuthority(
   };
 }
 
-/** Whether a node still needs its first certificate. One that went back to the earlier release has lost it again. */
+/** Whether a node still needs its first certificate. That includes a node that was downgraded to a release without certificates. */
 export function lacksCertificate({ certificate, description }: Node): boolean {
   return (
     certificate === undefined ||
@@ -45,7 +45,7 @@ export function beginSwitch(cluster: SecuredCluster, nowMs: number): SecuredClus
   return { ...cluster, authority: { ...cluster.authority, upgrade } };
 }
 
-/** Refuses the shared secret between members. It protected the gossip key until now, so that is replaced. */
+/** Stops accepting the shared secret between nodes. The gossip key is rotated too, because it was distributed under that secret. */
 export function completeSwitch(cluster: SecuredCluster, nowMs: number): SecuredCluster {
   return {
     ...cluster,

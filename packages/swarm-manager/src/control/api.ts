@@ -137,7 +137,7 @@ export interface TaskSelection extends ObjectSelection {
   readonly upToDate?: boolean;
 }
 
-/** What a user typed to name an object. */
+/** An id, name or id prefix that a user entered, and the kind of object to look up. */
 export interface ObjectName {
   readonly kind: "service" | "node" | "task" | "network" | "secret" | "config";
   readonly text: string;

@@ -90,8 +90,7 @@ export const CONTAINER_ALIASES_MAX = 64;
 export const ALIASES_LENGTH_MAX = 1_024;
 
 /**
- * Tasks that are read for a list before yielding to the event loop: a few milliseconds. Longer lists are read
- * one at a time.
+ * Tasks that are read for a list before yielding to the event loop: a few milliseconds. Only one longer list is read at a time.
  */
 export const TASKS_PER_LIST_SLICE_MAX = 5_000;
 

@@ -310,19 +310,13 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     return isHeld === true ? node.description.address : undefined;
   }
 
-  /**
-   * Ends the session if the state describes another process, which may have its session with another manager. The agent
-   * reconnects. It is then refused if that process still runs, and otherwise stored again with its own address.
-   */
+  /** Closes the session if the state describes a different process for this node, which may be connected to another manager. When the agent reconnects, it is refused if that process still runs. Otherwise its own description is stored again. */
   #checkHolder({ id, description }: Node): void {
     const session = this.#byNode.get(id);
     if (session !== undefined && !isSameProcess(session.description, description)) session.drop();
   }
 
-  /**
-   * Ends the session if another one has overwritten its description. That may be a late message of a session that the agent
-   * has left. The agent reconnects, and sends its current description.
-   */
+  /** Closes the session if its stored description was overwritten, for example by a delayed message from the agent's previous session. The agent reconnects, and sends its current description. */
   #checkDescription({ description: before }: Node, { id, description }: Node): void {
     // A leader of an earlier release leaves out new fields.
     if (this.#stateVersion < STATE_VERSION) return;

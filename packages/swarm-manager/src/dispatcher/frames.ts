@@ -10,8 +10,7 @@ import {
 const frames = new WeakMap<DispatcherMessage, Uint8Array>();
 
 /**
- * Encodes `message` as one frame. Assignments that are too large are split into several frames, encoded one by one. The
- * agent applies the frames of a complete set together.
+ * Encodes `message` as one frame. Assignments that are too large are split into several frames, encoded one by one. In mode `complete`, the agent applies the assignments only after the last frame.
  * @throws SessionCodecError
  */
 export function* framesOf(message: DispatcherMessage): Generator<Uint8Array, void, undefined> {

@@ -119,7 +119,7 @@ function writeSession(tx: Transaction, session: SessionOpened): void {
     description.isRestarting === true
       ? { state: "disconnected", message: RESTARTING_MESSAGE, address: session.address }
       : { state: "ready", message: "", address: session.address };
-  // A manager that was started at another address.
+  // Update the manager's address too: it may have restarted at a different one.
   const manager = node.manager && { ...node.manager, address: description.address };
   if (
     deepEqual(node.status, status) &&

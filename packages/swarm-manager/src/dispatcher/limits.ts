@@ -67,7 +67,7 @@ export const STATUS_BATCH_DELAY_MS = 20;
 
 /**
  * After a batch, the next one waits this long for each of its statuses, up to the maximum. Each batch needs a disk sync on
- * all managers, so many reports need fewer and larger ones. The end of a task never waits longer than the minimum.
+ * all managers, so many reports need fewer and larger ones. A final task state never waits longer than the minimum.
  */
 export const STATUS_BATCH_DELAY_MS_PER_ITEM = 5;
 export const STATUS_BATCH_DELAY_MS_MAX = 250;
@@ -81,7 +81,7 @@ export const BUSY_BATCH_REPORTS_MIN = 20;
 /** Longest wait of an acknowledgement. An agent closes its session after 30 s without one. */
 export const ACKNOWLEDGEMENT_DELAY_MS_MAX = 5_000;
 
-/** Reports whose acknowledgement may wait. An agent stops reporting when four are open. */
+/** Reports whose acknowledgement may wait. An agent stops reporting when four are unacknowledged. */
 export const DELAYED_ACKNOWLEDGEMENTS_MAX = 2;
 
 /** Statuses in one batch to the leader. A full batch is sent immediately. The leader refuses larger ones. */

@@ -100,7 +100,7 @@ function asAssigned(view: View, stored: Task): Task {
   const newPaths = newPathsOf(view, stored);
   let task = service && hasManyReplicas(service) ? { ...stored, isOneOfMany: true } : stored;
   if (newPaths !== undefined) task = { ...task, newPaths };
-  // The agent of a node that returns must not stop a task before the leader has decided whether it stays.
+  // Keep the task running: after a node comes back, its agent must wait for the leader to decide whether to keep the task.
   return task.mayStay === true ? { ...task, desiredState: "running" } : task;
 }
 

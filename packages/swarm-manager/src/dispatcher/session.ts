@@ -170,7 +170,7 @@ export class Session {
       const { sequence, statuses } = message;
       await this.#hooks.report({
         statuses: statuses.map((status) => ({ nodeId: this.#nodeId, ...status })),
-        // An agent that loses its managers gives up a session in which the end of a task is not acknowledged.
+        // Never delay the acknowledgement of a final task state: an agent that loses contact with its managers abandons a session in which one is unacknowledged.
         written: (isBusy) => this.#acknowledge(sequence, isBusy && !statuses.some(hasEnded)),
         isOutdated: () => this.#isLost,
       });

@@ -138,7 +138,7 @@ async function explainGroup(view: View, { topic, first, count }: Group): Promise
   };
 }
 
-/** Explains the nodes on which a global service has no task. A global service has no task on nodes that cannot run it, so no task says why. */
+/** Explains the nodes on which a global service has no task. No task is created for a node that cannot run it, so no pending task shows the reason. */
 export async function nodesWithoutTask(
   context: ExplainContext,
   service: Service,

@@ -66,7 +66,7 @@ export function downText(message: string): string {
   return message;
 }
 
-/** What the leader knew, and which nodes suspected the node. Empty if nothing of that is known. */
+/** Explains how a node's failure was detected: when its session was lost, and which nodes suspected it in gossip. Empty if neither was recorded. */
 export function votesOn(
   view: View,
   nodeId: string,

@@ -83,7 +83,7 @@ export async function previewChange(
   }
   const isComplete = await simulation.run();
   for (const [id, task] of simulation.before) {
-    // Only its reason has changed. If it belongs to the changed service or node, it is included already.
+    // Skip a task that stays pending, since only its reason has changed. If it belongs to the changed service or node, it is included already.
     const staysPending = isPending(task) && isPending(view.get("task", id));
     if (!staysPending) before.set(id, task);
     await pause();

@@ -22,7 +22,7 @@ export function pointsOfVolumes(view: View, volumes: Iterable<Volume>): Finding[
   return findingsOf(view, storesOf(view, [...volumes]));
 }
 
-/** Findings about the recovery points that have to leave the node. For a drained node, also the earlier data that never move. */
+/** Findings about the recovery points that have to leave the node. For a drained node, also about set-aside data and untracked copies, which are never moved. */
 export function pointsOfNode(view: View, node: Node): Finding[] {
   const volumes = [...view.listBy("volume", "state", "standby")];
   const stores = storesOf(view, volumes).filter((each) => each.node.id === node.id);

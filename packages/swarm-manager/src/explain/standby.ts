@@ -74,7 +74,7 @@ function findingOf(
   const [{ nodeId, standby }] = members;
   const names = firstFew(members, NAMED_VOLUMES_MAX, ({ name }) => name);
   const subject = members.length === 1 ? `Volume ${names} has` : `The volumes ${names} have`;
-  // The finding about the lost node is the problem then, and names the failover.
+  // If the volume's node is lost, the finding for that node reports the problem and suggests the failover.
   const isStranded = isNodeLost(view, nodeId);
   const late = state === "late" && !isStranded ? "late " : "";
   const none =

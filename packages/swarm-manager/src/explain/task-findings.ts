@@ -207,7 +207,7 @@ function ended(view: View, task: Task, history: readonly Task[]): Finding {
   return problem("failed", `It failed on ${node.name}: ${errorText(task)}`, { ...parts, advice });
 }
 
-/** Returns when the task was stopped. No node reports on a task while its node is down, so the task last changed when it was stopped. */
+/** Returns when the task was stopped: when its replacement was created, or else when it last changed. A node that is down sends no later status. */
 function stopTimeOf(task: Task, history: readonly Task[]): number {
   return history[history.indexOf(task) + 1]?.createdAtMs ?? task.updatedAtMs;
 }

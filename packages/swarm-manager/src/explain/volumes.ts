@@ -56,7 +56,7 @@ export function waitsForVolume(
     return problem("waits-for-volume", text, { ...parts, advice: [howToColocate(view, volumes)] });
   const { name } = namedNode(view, first.nodeId);
   const remedies = [...new Set(obstacles?.map(({ remedy }) => remedy))];
-  // A missing external volume cannot be moved, and a release does not create it.
+  // A missing external volume cannot be moved, and releasing its pin does not create it.
   const missing = new Set(obstacles?.map(({ externalVolume }) => externalVolume));
   const advice = new Set([
     ...volumes.flatMap((volume) => failoverAdvice(view, volume, nowMs)),

@@ -108,7 +108,7 @@ function decideWithSession(
   const message = gossip === "dead" ? DOWN_MESSAGES.declaredDead : DOWN_MESSAGES.unreachable;
   if (sessionSilentMs !== undefined)
     return sessionSilentMs < silenceMs ? KEEP : { type: "down", message };
-  // A manager that reports nothing may not report the end of the session either. A slow node refutes its death in this time.
+  // A manager that reports nothing may not report the end of the session either. So rely on gossip, but first give a node that is only slow the time to refute it.
   return isGoneInGossip(facts) ? downAt(missedSinceMs(facts) + silenceMs, nowMs, message) : KEEP;
 }
 
@@ -162,7 +162,7 @@ function decideDeadInGossip(
   const inherited =
     facts.sessionOpenedAtMs === undefined && facts.gossipSinceMs === facts.leadingSinceMs;
   if (inherited) return downAt(facts.leadingSinceMs + options.sessionLossGraceMs, nowMs, message);
-  // Gossip itself takes longer than the default grace.
+  // Gossip takes longer than the default grace period to declare a node dead, so wait only for the part of the configured period that exceeds the default.
   const restMs = facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
   return downAt(facts.gossipSinceMs + restMs, nowMs, message);
 }

@@ -209,7 +209,7 @@ class Monitor implements NodeMonitor {
     this.#recordOf(nodeId).heard(state, this.#clock.now());
     this.#holders.review(nodeId);
     this.#check(nodeId);
-    // A node is usually down before gossip declares it dead. Then its outage is completed.
+    // A node is usually down before gossip declares it dead. Add the accusing nodes to its stored outage now.
     if (state === "dead" && node.status.state === "down") this.#writes.add(nodeId);
   }
 

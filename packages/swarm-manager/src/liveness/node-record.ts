@@ -99,7 +99,7 @@ export class NodeRecord {
 
   heard(gossip: GossipState, nowMs: number): void {
     if (gossip === this.#gossip) return;
-    // Not for a suspicion that a new leader has inherited: the sessions that managers announce to it only seem newer.
+    // Remember when the suspicion began only if this leader saw it begin. For an inherited suspicion, the sessions that managers announce to the new leader would wrongly look newer.
     const isSeen = this.#gossip === "suspect" && gossip === "dead" && this.#hasHeard;
     this.#suspectedAtMs = isSeen ? this.#gossipSinceMs : undefined;
     this.#hasHeard = true;

@@ -13,7 +13,7 @@ export class ReasonLog {
     this.#byObject.delete(reason.objectId);
     this.#byObject.set(reason.objectId, [...kept, reason]);
     if (this.#byObject.size <= EXPLAINED_OBJECTS_MAX) return;
-    // Drops many together: to find its first key, a map skips all that were deleted before.
+    // Evict in bulk, because finding the first key of a `Map` is slow after many deletions.
     for (const oldest of this.#byObject.keys()) {
       this.#byObject.delete(oldest);
       if (this.#byObject.size <= 0.9 * EXPLAINED_OBJECTS_MAX) return;

@@ -137,7 +137,7 @@ export class Certificates implements CertificateService {
     const { logger } = this.#options;
     await retireMember(this.#options, nodeId).catch(throwAsControlError);
     const grant = this.#grant(nodeId, undefined);
-    // A demoted node asks too, if its manager's state was behind.
+    // Warn only for a manager. A demoted node also makes this call if its local state was behind.
     if (grant.trust.role === "manager")
       logger.warn({ nodeId }, "a manager has lost its log; it rejoins as a new member");
     return grant;

@@ -125,7 +125,7 @@ export function createJoinService(options: JoinServiceOptions): JoinService {
   };
 }
 
-/** The machine is a member already. If the write fails, the next leader repeats it. */
+/** Stores the membership of a node that has just joined the Raft group. A failed write is ignored, because the next leader repeats it. If the node was removed meanwhile, removes its Raft member and rethrows. */
 async function recordMember(
   { raft, store }: JoinServiceOptions,
   nodeId: string,

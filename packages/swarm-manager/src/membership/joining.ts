@@ -64,7 +64,7 @@ export async function addNode(
 }
 
 /**
- * Records that a node is a member of the Raft group, or with `undefined` that it no longer is. That revokes its
+ * Records that a node is a member of the Raft group, or with `undefined` that it no longer is. The latter revokes its
  * certificates as a manager.
  * @throws ControlError `not-found`, `no-leader`, `unavailable`, `unknown-outcome`
  */

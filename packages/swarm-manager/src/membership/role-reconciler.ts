@@ -57,7 +57,7 @@ export function nodeRoleReconciler({
   const allKeys = (view: View): string[] =>
     Array.from(view.listBy("node", "role", "member"), ({ id }) => id);
 
-  /** No deadline deletes the last copy of an artifact. */
+  /** Whether a demoted manager can leave the Raft group. If it has the last copy of an artifact, it stays even after `DEMOTION_WAIT_MS`. */
   const mayLeave = (node: Member): boolean => {
     const sinceMs = demotedAtMs.get(node.id) ?? clock.now();
     demotedAtMs.set(node.id, sinceMs);

@@ -74,10 +74,7 @@ export function createNodeFilters(
   };
 }
 
-/**
- * Whether a waiting task would fit on a node without the tasks that are there. These conditions are checked last, so the
- * node meets all others.
- */
+/** Whether a pending task is blocked only by other tasks on a node, through a host port or the per-node replica limit. These filters run after those for resources and placement, so the node passes those. */
 export function isCrowdedOut({ status }: Task): boolean {
   return taskReasonOf(status) === "crowded-out";
 }

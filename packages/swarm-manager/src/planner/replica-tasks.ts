@@ -53,7 +53,7 @@ export function continueReplica(
   if (unfit.length === 0) return;
   for (const task of unfit) shutDown(context, task, causeToLeave(view, task));
   const newest = unfit.at(-1);
-  // With the order start-first, the old task waits for the new one to run. That may have ended too quickly.
+  // A one-time setup task can complete before it is ever seen running. With the order start-first, the old task would then wait forever, so stop it here.
   if (newest !== undefined && newest === replica.live.at(-1) && hasDoneSetUp(newest))
     for (const task of replica.live) if (!unfit.includes(task)) shutDown(context, task, "update");
   if (mayReplace && newest !== undefined && unfit.length === replica.live.length)

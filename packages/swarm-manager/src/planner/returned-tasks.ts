@@ -13,7 +13,7 @@ const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
 /** The state version from which all dispatchers know `Task.mayStay`. */
 const MAY_STAY_STATE_VERSION = 6;
 
-/** Whether a task that is stopped because its node is down gets `Task.mayStay`. */
+/** Whether a task that is stopped because its node is down may be kept if the node returns in time. Such a task gets `Task.mayStay`. */
 export function mayStay(view: View, task: Task): boolean {
   const node = view.get("node", task.nodeId);
   return (
@@ -25,7 +25,7 @@ export function mayStay(view: View, task: Task): boolean {
   );
 }
 
-/** Whether it is time to decide if the task stays. */
+/** Whether the node of a task with `Task.mayStay` is no longer down, so that the task must now be kept or stopped. */
 export function hasReturned(view: View, task: Task): boolean {
   return task.mayStay === true && view.get("node", task.nodeId)?.status.state !== "down";
 }
@@ -64,7 +64,7 @@ export function settleReturned(
   return true;
 }
 
-/** When a task on a returned node may be kept. The task may have ended with a reboot. A replacement that is under way is then worth keeping. */
+/** When a task on a returned node may be kept. If a replacement is assigned to another node, the agent first gets time to report: a reboot may have ended the task, and the replacement is then still needed. */
 function keptAtMs(view: View, { live }: Replica, { nodeId }: Task): number {
   if (!live.some((other) => wasAssigned(other) && other.nodeId !== nodeId)) return 0;
   return (view.get("node", nodeId)?.updatedAtMs ?? 0) + RETURNED_REPORT_WAIT_MS;

@@ -52,7 +52,7 @@ export async function becomeOnlyManager(
       tx.update({
         ...node,
         spec: { ...node.spec, role: "manager" },
-        // The manager announces a higher version itself, unless it holds an upgrade.
+        // The manager announces a higher version itself, unless `holdStateVersion` is set.
         manager: { raftId, address, stateVersion: stateVersionOf(tx) },
       });
       interruptMoves(tx);

@@ -25,7 +25,7 @@ export interface RestoreClusterOptions {
   readonly availability?: Availability | undefined;
   /** When the backup was made, if it has volumes. Those of lost machines are blocked until they are imported. */
   readonly volumesOfMs?: number | undefined;
-  /** When the backup was made. It then counts as the last one of the swarm, whose state knows only the one before. */
+  /** When the backup was made. It then counts as the last one of the swarm, because the state inside a backup records only the previous backup. */
   readonly backupAtMs?: number | undefined;
 }
 

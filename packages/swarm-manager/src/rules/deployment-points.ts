@@ -28,7 +28,7 @@ export function wantedPointsFor(view: View, names: readonly string[]): WantedPoi
     .sort((a, b) => a.askedAtMs - b.askedAtMs);
 }
 
-/** The first of these that a deployment still waits for. */
+/** The first recovery point of these volumes that a deployment still waits for. */
 export function awaitedPointFor(view: View, names: readonly string[]): WantedPoint | undefined {
   return wantedPointsFor(view, names).find(({ isTaken }) => isTaken !== true);
 }

@@ -4,7 +4,7 @@ import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
 import { namedNode, nodeArgument, nodeNames } from "./format.ts";
 
-/** Whether a recovery has left it open which copy of the volume counts. */
+/** Whether it is still undecided, after a swarm recovery, which copy of the volume is authoritative. */
 export function isPinUnconfirmed(volume: Volume): boolean {
   return volume.newerNodeId !== undefined || recoveredStateAtMs(volume) !== undefined;
 }

@@ -8,7 +8,7 @@ export interface AccessScope {
   readonly caller: Caller;
 }
 
-/** Whether the rules of this folder apply. A request without a caller is from an administrator. */
+/** Whether the caller is subject to the access rules, which applies to every role except `admin`. A request without a caller is from an administrator. */
 export function isRestricted(caller: Caller | undefined): caller is Caller {
   return caller !== undefined && caller.role !== "admin";
 }

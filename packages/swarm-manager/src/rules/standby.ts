@@ -97,7 +97,7 @@ export function isReleasable(view: View, volume: Volume): boolean {
   return volume.standby?.settings === undefined || usableCopyOf(view, volume) === undefined;
 }
 
-/** Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs none. The index `state` finds the others by the key `standby`. */
+/** Returns a volume's standby status, or `undefined` if the volume has no standby copy, and needs none. To list the volumes with a standby, use the key `standby` of the index `state`. */
 export function standbyOf(view: View, volume: Volume, nowMs: number): StandbyStatus | undefined {
   const status = statusOfCopy(view, volume, nowMs);
   const { nodeId = "", points, isLost } = volume.standby?.copy ?? {};

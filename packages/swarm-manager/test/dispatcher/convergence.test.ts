@@ -197,7 +197,7 @@ test("after any faults, the agent has its tasks and the state has the agent's st
         agent.connect((channel) => dispatcher.accept(channel.manager));
         for (const each of steps) {
           await carryOut(each, agent, manager);
-          // Some steps fall into the same turn.
+          // Some steps fall into the same event-loop iteration.
           if (each.type !== "stop") await settle();
           agent.listen(store);
         }

@@ -8,7 +8,7 @@ import { refused } from "../support/control.ts";
 import { createIds, idOf } from "../support/samples.ts";
 import { spec, StagedSwarm } from "./staged-swarm.ts";
 
-/** Each node has room for two such tasks. */
+/** Each node has capacity for two such tasks. */
 const LARGE = { reservations: { ...NO_RESOURCES, memoryBytes: 2 ** 29 } };
 
 const places = ({ tasks }: PreviewedTasks) =>

@@ -10,7 +10,7 @@ import type { Clock } from "../../src/clock.ts";
 import type { PlannerStore } from "../../src/loop/planner-loop.ts";
 import { FakeState } from "../planner/fixtures.ts";
 
-/** Time that is moved by hand. */
+/** Time that is moved manually. */
 export class ManualClock implements Clock {
   nowMs = 100_000;
   readonly timers = new Set<{ readonly atMs: number; readonly call: () => void }>();
@@ -42,7 +42,7 @@ export class ManualClock implements Clock {
   }
 }
 
-/** Lets all promises that can go on do so. */
+/** Lets all promises that can settle do so. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 50; turn++) await Promise.resolve();
 }

@@ -66,7 +66,7 @@ export class AddressSwarm {
 
   /**
    * Asks all planners that have something to do, until none has. With `crashChance`, the leader may be lost in the middle
-   * of a plan: only its first changes are written, and another leader goes on.
+   * of a plan: only its first changes are written, and another leader continues.
    */
   async plan(crashChance = 0): Promise<void> {
     for (let round = 0; round < 50; round++) {

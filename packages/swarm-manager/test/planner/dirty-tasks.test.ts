@@ -20,7 +20,7 @@ function updatesOf(first: TaskSpec): WeakRef<TaskSpec>[] {
 test("an old spec does not keep the later ones in memory", async () => {
   const first = serviceSpec().task;
   const later = updatesOf(first);
-  // A new reference keeps its target until the turn ends.
+  // A new reference keeps its target until the current job ends.
   await setImmediate();
   collectGarbage();
   expect(later.filter((spec) => spec.deref() !== undefined)).toEqual([]);

@@ -26,7 +26,7 @@ export async function create(
   });
 }
 
-/** Changes one object by hand, as another part of the manager would. */
+/** Changes one object manually, as another part of the manager would. */
 export async function change<K extends ObjectKind>(
   store: SwarmStore,
   [kind, id]: readonly [K, string],

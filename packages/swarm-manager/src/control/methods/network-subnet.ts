@@ -15,7 +15,7 @@ type Overlap = NonNullable<ReturnType<typeof findHostRoute>>;
 
 /**
  * The subnet of a new network: the user's, or a free one of the pool.
- * @param addresses The subnet is larger than the pool's usual one if it needs that for so many addresses, and the pool has enough free addresses.
+ * @param addresses The number of addresses needed. If the pool's default subnet size is too small for them, a larger subnet is tried first.
  * @throws ControlError `invalid-argument`, `failed-precondition`
  */
 export function subnetFor(view: View, spec: NetworkSpec, addresses = 0): Subnet {
@@ -57,7 +57,7 @@ export function subnetWarnings(view: View, network: Network): readonly string[] 
   });
 }
 
-/** Allocates a subnet from the pool. A wide route, such as 10.0.0.0/8 to a VPN, may cover the whole pool. It is avoided only while that is possible. */
+/** Allocates a subnet from the pool. Prefers subnets outside the nodes' wider routes, but falls back to one inside them: a route such as 10.0.0.0/8 to a VPN may cover the whole pool. */
 function fromPool(view: View, addresses: number): Subnet {
   const pool = requireCluster(view).addressPool ?? DEFAULT_ADDRESS_POOL;
   let last: Overlap | undefined;
@@ -96,7 +96,7 @@ function findTaken(view: View, candidate: Subnet): Subnet | undefined {
   return { first: candidate.first - (candidate.first % size), size, prefixLength };
 }
 
-/** An overlap that breaks the network or the node: with a subnet that the node is in, or with a route that would win. */
+/** Finds an overlap that would break the network or a node: with a directly connected subnet, or with a host route that would take precedence. */
 function findConflict(view: View, subnet: string): Overlap | undefined {
   return (
     findHostRoute(view, { subnet, isDirect: true, isWider: true }) ??

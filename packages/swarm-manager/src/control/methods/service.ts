@@ -229,7 +229,7 @@ function previousOf(
     return { previousSpec, previousSpecVersion };
   const { state } = updateStatus ?? {};
   const isUpdating = state === "updating" || state === "paused";
-  // The previous tasks may not pass the new checks.
+  // If the route checks have changed, keep the previous labels too: the previous tasks may not pass the new checks.
   const { labels } = previousSpec && !hasSameChecks(spec, previousSpec) ? previousSpec : spec;
   return sameTasks && isUpdating && previousSpec !== undefined
     ? { previousSpec: { ...spec, labels, task: previousSpec.task }, previousSpecVersion }

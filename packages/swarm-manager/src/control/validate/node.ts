@@ -68,7 +68,7 @@ export function validateNodeRemoval(
         "It must be demoted to worker before removal",
     );
   }
-  // A node that restarts was stopped, too.
+  // A `disconnected` node was stopped for a restart, so it can be removed like one that is down.
   if (!force && node.status.state !== "down" && node.status.state !== "disconnected") {
     throw precondition(`node ${node.id} is not down and can't be removed`);
   }

@@ -3,7 +3,7 @@ import type { FileContent, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
 
 /**
- * Checks the new templates of a spec, and lists them in the result. Texts of `before` keep their meaning.
+ * Checks the new templates of a spec, and lists them in the result. Strings that are already in `before` stay templates or plain text, as they were.
  * @throws ControlError `invalid-argument`
  */
 export function withValidTemplates(

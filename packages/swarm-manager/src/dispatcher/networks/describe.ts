@@ -36,7 +36,7 @@ import { siblingFieldsOf } from "./siblings.ts";
  */
 export type NetworkItem = Network | NetworkMember | NetworkService | Site;
 
-/** Sites are sent like the contents of a network with this id. The nodes that serve routes are in it. */
+/** The id of a pseudo-network through which sites (the virtual hosts of routes) are distributed. Every node that serves routes follows it. */
 export const SITES = "sites";
 
 const NONE: readonly never[] = Object.freeze([]);
@@ -147,7 +147,7 @@ function relayPortOf({ engine: { relay } }: NodeDescription): Pick<NetworkMember
   return relay === undefined || relay.port === 0 ? {} : { relayPort: relay.port };
 }
 
-/** Returns the node's key for a member. Only members of encrypted networks carry it, so that a new one changes nothing in other networks. */
+/** Returns the WireGuard key of a member's node. Only members of encrypted networks carry the key, so that replacing it changes nothing in other networks. */
 function hostKeyOf(
   view: View,
   { description }: Node,
@@ -237,7 +237,7 @@ const hostnames = new WeakMap<Task, string>();
 
 /** What the DNS servers of the nodes must know of a task, besides its name. */
 export function dnsOf(task: Task, node: Node): Pick<NetworkMember, "aliases" | "resolvers"> {
-  // The next task of the replica has the same host name, and so has a one-off command.
+  // Only the replica's current task gets its DNS names. Its replacement and one-off commands have the same host name.
   const isCurrent = task.desiredState === "running" && node.status.state !== "down";
   const shortId = task.status.container?.containerId.slice(0, 12) ?? "";
   const ofReplica = [hostnameOfTask(task, node), composeNameOf(task.service, task.slot)];

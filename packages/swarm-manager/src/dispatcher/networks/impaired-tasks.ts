@@ -4,13 +4,13 @@ import { describeTask } from "./describe.ts";
 
 interface Impaired {
   readonly taskIds: Set<string>;
-  /** Whether their service has a ready task that is not impaired. */
+  /** Whether these tasks are out of load balancing, because their service has a ready task that is not impaired. */
   isSpared: boolean;
 }
 
 /**
  * Takes tasks out of load balancing while a condition of their node impairs them, and their service has other ready tasks.
- * The last ones stay, because they may still respond.
+ * If all ready tasks are impaired they stay in, because they may still respond.
  */
 export class ImpairedTasks {
   readonly #byService = new Map<string, Impaired>();

@@ -247,7 +247,7 @@ function keyOf({ kind, id }: SwarmObject): string | undefined {
   return itemKind && dependencyKey({ kind: itemKind, id });
 }
 
-/** Whether it accepts connections. */
+/** Whether the item is a network member that accepts connections. */
 function isReady(participant: FeedItem | undefined): boolean {
   return participant?.item.kind === "member" && participant.item.ready;
 }

@@ -29,7 +29,7 @@ export function isAbout(
   return causeCodes.some((code) => reported.includes(code));
 }
 
-/** Whether one of these problems with the alert's key keeps it open. A lost node hides whether the earlier cause has ended. */
+/** Whether one of these problems with the alert's key keeps it open. A problem caused by a lost node always does, because it is then unknown whether the original cause is resolved. */
 export function isStillFiring(alert: OpenAlert, problems: readonly Problem[]): boolean {
   return problems.some((problem) => problem.lostNodeId !== undefined || isAbout(alert, problem));
 }

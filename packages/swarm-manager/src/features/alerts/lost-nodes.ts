@@ -23,7 +23,7 @@ export function lostNodeOfFinding(
   service: Service,
   finding: Finding,
 ): string | undefined {
-  // A task that fits on no node names all kinds of nodes, also lost ones that it never ran on.
+  // The finding for an unschedulable task also lists lost nodes that the task never ran on, so check the tasks instead.
   if (finding.cause === "no-suitable-node")
     return lostNodeOfTasks(view, [...view.tasksOfService(service.id)].filter(isUnassigned));
   if (finding.cause === "standby" && isRefusedByLiveNode(view, finding)) return undefined;

@@ -68,7 +68,7 @@ function setUrls(tx: Transaction, { webhook, heartbeat }: PerAlertUrl<string>): 
   else tx.update({ ...before, ...urls, ...nothingPosted });
 }
 
-/** Validates an alert URL. The URL parser drops line breaks, so it would join two URLs of a file. */
+/** Validates an alert URL. Whitespace is refused, because the URL parser drops line breaks and would merge two lines of a file into one URL. */
 function validUrl(url: string | undefined, subject: string): string | undefined {
   if (url === undefined) return undefined;
   if (url.length <= WEBHOOK_URL_MAX && /^https?:\/\/\S+$/i.test(url) && URL.canParse(url))
@@ -83,7 +83,7 @@ async function testUrls(context: ControlContext, clusterId: string): Promise<Per
   if (isRestricted(caller)) throw refusal(caller, "test alerts");
   if (clock === undefined || callWebhook === undefined)
     throw new ControlError("unimplemented", "this manager cannot send alerts");
-  // As a transaction, it fails on a manager that is not the leader, before any request.
+  // Read in a transaction, so that a follower fails here, before any HTTP request is sent.
   const alerts = await store.update((tx) => tx.get("alerts", ALERTS_ID));
   if (alerts === undefined)
     throw precondition(

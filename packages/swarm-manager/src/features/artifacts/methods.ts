@@ -42,7 +42,7 @@ export const artifactWrites: WriteMethods<ArtifactWrites> = {
     answer: flag,
     run: ({ store, caller }, { digest }) =>
       store.update((tx) => {
-        // Clients ask this first. Later, an old manager would only refuse the copies, without a reason.
+        // Clients call this before an upload, so check the version here. During the upload, an older manager would refuse the blobs without giving a reason.
         if (understoodVersion(tx) < ARTIFACTS.stateVersion) throw managersTooOld(tx, ARTIFACTS);
         const artifact = findArtifact(tx, digest);
         if (artifact === undefined) return false;

@@ -56,7 +56,7 @@ export interface AcmeStep {
 /** The delay in milliseconds before the step is repeated. `undefined` if the stored state determines the next step. */
 export type RetryDelay = number | undefined;
 
-/** Checks the name, and stores the key of an order. A failing check only delays the order. */
+/** Runs the self-check of the host name, and begins an order by storing its private key. A failing self-check only delays the order. */
 export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
   const { store, issuer, certificate, repeats } = step;
   const name = { host: certificate.name, token: step.newId(), thumbprint: step.account.thumbprint };
@@ -133,7 +133,7 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
     orderedAtMs: startedAtMs,
     askAtMs: 0,
   });
-  // If the successor of an urgent certificate is urgent from its start, the pause holds. Otherwise the orders might never end.
+  // After an urgent renewal, fetch the new certificate's renewal window now. If it is urgent from the start, the pause between renewals then still applies, which prevents an endless loop of orders.
   const next = isUrgent(issued) ? await refreshRenewalWindow(step, fresh) : fresh;
   await change(step, (present, tx) => afterSuccess(present, next, tx.nowMs));
   return undefined;

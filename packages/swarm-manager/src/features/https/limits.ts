@@ -33,7 +33,7 @@ export const POLL_BACKOFF: BackoffRange = { minMs: 250, maxMs: 10_000 };
 /** Polls of an order, about 5 minutes, before the attempt counts as failed. */
 export const POLLS_MAX = 35;
 
-/** If a busy authority asks for a pause up to this, the request is repeated like a poll, and does not count as failed. */
+/** The longest `Retry-After` of a busy CA for which the request is repeated like a poll, and does not count as failed. */
 export const BUSY_PAUSE_MS_MAX = 10_000;
 
 /** For this time after an order, status 404 does not count. Let's Encrypt reads from replicas of its database, which lag. */
@@ -56,7 +56,7 @@ export const FAILED_ORDERS_MAX = 4;
 /** See {@link FAILED_ORDERS_MAX}. */
 export const FAILURE_WINDOW_MS: number = HOUR_MS;
 
-/** Shortest back-off after the authority reports a rate limit without a time, and longest one with a time. */
+/** Back-off after the CA reports a rate limit: `unknown` applies without a `Retry-After`, and `max` caps one. */
 export const RATE_LIMIT_MS: Readonly<Record<"unknown" | "max", number>> = {
   unknown: HOUR_MS,
   max: 7 * 24 * HOUR_MS,

@@ -43,7 +43,7 @@ export function nextStep(view: View, host: string, times: ClockReadings): Step |
   const steps: Step[] = [];
   if (issued.directoryUrl === undefined) {
     const isRequested = stored.isRequested === true && isPrivateName(host);
-    // A leader whose clock was ahead has issued one that is not valid yet.
+    // A leader whose clock was ahead may have issued a certificate that is not valid yet.
     const isDue = isRequested || times.systemMs < issued.notBeforeMs;
     steps.push({ action: "issue", atMs: isDue ? 0 : renewalMs });
   }

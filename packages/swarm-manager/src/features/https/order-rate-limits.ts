@@ -17,7 +17,7 @@ export function heldUntilMs({ problem, nextAttemptMs, failedAtMs = [] }: Certifi
   return Math.max(afterFailures, problem?.cause === "rate-limit" ? nextAttemptMs : 0);
 }
 
-/** Which share of the account's orders the name may use. `isReachable` is the result of the leader's check. */
+/** Classifies an order, to select its burst limit in `ORDER_BURSTS`. `isReachable` is the result of the leader's self-check. */
 export function kindOfOrder(
   certificate: Certificate,
   isReachable = true,

@@ -66,7 +66,7 @@ export function withWindow(
   };
 }
 
-/** Whether the authority wants a renewal far earlier than usual, as after a revocation. No clock of the swarm has a part in it. */
+/** Whether the authority wants a renewal far earlier than usual, as after a revocation. The result does not depend on the swarm's clocks. */
 export function isUrgent(issued: KeyedCertificate | undefined): boolean {
   return issued !== undefined && issued.renewAtMs < afterShare(issued, 1 / 3);
 }
@@ -96,7 +96,7 @@ export function afterSuccess(
   };
 }
 
-/** Records a failed attempt. Keeps the current certificate, and the order if it may still succeed. While that order is open, no other may have `replaces`. */
+/** Records a failed attempt. Keeps the current certificate, and the order if it may still succeed. While that order is open, no other order may name the certificate in the ACME field `replaces`. */
 export function afterFailure(
   certificate: Certificate,
   failure: AcmeFailure,

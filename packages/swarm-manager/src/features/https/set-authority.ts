@@ -23,7 +23,7 @@ export async function setAuthority(
   if (stateVersionOf(store.view()) < ISSUERS.stateVersion)
     throw managersTooOld(store.view(), ISSUERS);
   const { directoryUrl, trustedRoots, email } = request;
-  // As a transaction, it fails on a manager that is not the leader, before any request.
+  // Read in a transaction, so that a follower fails here, before any request is sent to the CA.
   const present = await store.update((tx) => issuersOf(tx)?.acme);
   const { key, ...registered } = await withDeadline(clock, ACME_STEP_MS, async (signal) => {
     const registerWith = async (key: string) => ({

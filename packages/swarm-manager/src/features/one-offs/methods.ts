@@ -80,7 +80,7 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
   },
   renewOneOff: {
     request: byId,
-    // The write sets `updatedAtMs`.
+    // Rewriting the unchanged service sets `updatedAtMs`, which renews the lease.
     run: ({ store }, { id }) => store.update((tx) => tx.update(requireOneOff(tx, id))),
   },
   removeOneOff: {

@@ -78,7 +78,7 @@ function containerOf(origin: ServiceSpec, command: OneOffCommand): ContainerSpec
   const { entrypoint, args, env } = command;
   const nameOf = (entry: string): string | undefined => entry.split("=", 1)[0];
   const replaced = new Set(env.map(nameOf));
-  // An empty list would keep the entry point of the image.
+  // Override the entry point with `[""]`, because an empty list would keep that of the image.
   const none = executorFor(container.image) === "process" ? [] : [""];
   return {
     ...container,

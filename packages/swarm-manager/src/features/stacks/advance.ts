@@ -96,7 +96,7 @@ function attempt(writing: WriteContext, step: DeploymentStep): End | undefined {
     const { tx, rollout } = writing;
     const failure = { service: subjectOf(step), message: error.message };
     if (step.type === "create-network") return { type: "end", failure };
-    // Nothing comes after a rollback, so it gives the user time to remove the cause.
+    // A failed rollback has no fallback, so its refused write is retried. That gives the user time to remove the cause.
     const change: Partial<ServiceProgress> =
       step.type === "write" && rollout.isRollback
         ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
@@ -137,7 +137,7 @@ export function applyStep(writing: WriteContext, step: Exclude<DeploymentStep, E
       record(writing, name, step.change);
       break;
     case "remove":
-      // It may be in the way of several services.
+      // The service may be deleted already: each service that conflicts with it yields a step to remove it.
       if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
       record(writing, name, { serviceId: undefined });
   }

@@ -67,7 +67,7 @@ export interface StackOutage {
   readonly subject?: string | undefined;
   /** How long its routes hold requests meanwhile. Absent if no route leads to its tasks. */
   readonly holdMs?: number | undefined;
-  /** For `port`: a port on all nodes is no remedy, because the service is bound to one address, or also has data or a device. */
+  /** For `port`: publishing the port in ingress mode would not avoid the outage, because the service is bound to one address, or also has data or a device. */
   readonly needsHost?: boolean | undefined;
 }
 

@@ -37,7 +37,7 @@ export function dataStep(
   }
   if (skipsPoint === true || point?.isTaken === true) return undefined;
   if (point === undefined) {
-    // A point in the middle of an earlier migration would be of little use.
+    // Wait for running jobs: a recovery point taken in the middle of their migration would be of little use.
     const mayStart = isUntouched(stack) && awaitedJobs(rollout).length === 0;
     const needed = mayStart ? neededPoint(rollout, runsOf(stack).at(-1), times.nowMs) : undefined;
     return needed && { type: "record", change: { point: needed } };

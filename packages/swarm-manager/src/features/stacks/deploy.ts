@@ -30,7 +30,7 @@ export async function deployStack(
 ): Promise<Deployment> {
   const { store } = context;
   const { name } = request;
-  // Fails on a follower, and waits for writes in flight.
+  // An empty transaction fails on a follower, and waits for the writes in flight.
   await store.update(() => undefined);
   const checked = await withFork(context, async (work) => {
     const view = work.fork.view();
@@ -67,7 +67,7 @@ export async function deployStack(
     if (present !== version) return undefined;
     return writeDeployment(tx, context, request, { ...proposal, pins, data });
   });
-  // Not thrown in the transaction, which would respond before the other revision is committed and can be read.
+  // Throw only after the transaction, so that the competing revision is committed and readable when the client gets the error.
   if (written === undefined) throw changedMeanwhile(name);
   return written;
 }

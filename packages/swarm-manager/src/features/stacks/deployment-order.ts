@@ -4,7 +4,7 @@ import { deepEqual } from "../../internal/deep-equal.ts";
 import { contentOf, findStack } from "../../rules/stack-members.ts";
 import type { DeployRequest } from "./api.ts";
 
-/** The deployment that must end before the request is accepted. A rollback never waits: it is the way out. */
+/** The deployment that must end before the request is accepted. A rollback never waits, because users need it to abort a bad deployment. */
 export function awaitedDeployment(
   view: View,
   { name, spec, force }: DeployRequest,

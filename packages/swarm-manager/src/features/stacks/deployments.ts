@@ -24,7 +24,7 @@ export function recordsSource(view: View): boolean {
   return understoodVersion(view) >= SOURCES_SINCE;
 }
 
-/** The fields of a stack in which the next deployment begins. Deletes the revisions that are no longer kept. */
+/** Begins the next deployment, and returns the stack fields to store. Deletes the revisions that drop out of the history. */
 export function beginDeployment(
   tx: Transaction,
   { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
@@ -46,7 +46,7 @@ export function beginDeployment(
   const rollout = Rollout.of(tx, { ...stack, deployment, progress });
   // In this transaction, so that no job begins in between.
   cancelJobs(tx, rollout);
-  // Earlier managers cannot store it. The jobs are stopped all the same.
+  // Managers of earlier releases cannot store `isForced`. The jobs were cancelled above in either case.
   const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? order.isForced : undefined;
   return {
     deployment: { ...deployment, isForced },
@@ -70,7 +70,7 @@ export function jobRunsOf(view: View, stack: Stack): readonly number[] | undefin
 
 /** Deletes the stack and its revisions, but not what they describe. Its failed tasks are no longer kept. */
 export function deleteStack(tx: Transaction, stack: Stack): void {
-  // The history may no longer name such a task. Its container would keep its volumes from being removed.
+  // Release all retained failed tasks, including those that the history no longer references. Their containers would block the removal of their volumes.
   for (const id of tx.servicesOfTasks({ label: `${STACK_LABEL}=${stack.name}` })) {
     for (const task of tx.tasksOfService(id)) {
       if (task.keptUntilMs !== undefined && task.service.labels[STACK_LABEL] === stack.name)

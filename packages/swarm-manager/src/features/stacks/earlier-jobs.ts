@@ -37,7 +37,7 @@ export function cancelJobs(tx: Transaction, rollout: Rollout): boolean {
   return jobs.length > 0;
 }
 
-/** What the deployment does with such jobs, for its plan. */
+/** Warnings for the plan about the jobs that the deployment waits for or cancels. */
 export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
   const cancelled = earlierJobs(rollout).filter((job) => mustBeCancelled(rollout, job, nowMs));
   return [

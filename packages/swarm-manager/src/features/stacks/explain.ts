@@ -40,7 +40,7 @@ export async function explainStack(
     name,
     summary:
       isRemoving === true ? "It is being removed." : `${stateText(deployment)} Ready: ${ready}.`,
-    // A scheduled job that is not ready has the findings of its schedule twice.
+    // Remove duplicates: the schedule findings of a job that is not ready were added twice.
     findings: ranked([...new Map(findings.map((each) => [each.text, each])).values()]),
   };
 }

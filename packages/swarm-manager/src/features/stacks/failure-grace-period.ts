@@ -40,7 +40,7 @@ export function failureGracePeriodOf(
   const starting = [...needed].filter(isStarting);
   if (starting.some((other) => !rollout.isMet(other, "healthy"))) return { ms: Infinity };
   const isFirst = rollout.isFirstStart(name);
-  // Many files leave out `depends_on`.
+  // On a first start, consider all starting services, because many Compose files omit `depends_on`.
   const others = isFirst ? [...rollout.services.keys()].filter(isStarting) : starting;
   // Only a health check tells when a service accepts requests.
   const unchecked = others.filter((other) => {
@@ -65,7 +65,7 @@ function isServer({ service, jobIteration }: Task): boolean {
   return followsCompose(service) && !mayComplete(service) && jobIteration === undefined;
 }
 
-/** Whether the task's program has run, and so may have missed another service. */
+/** Whether the task's program actually started, and so may have failed only because another service was not up yet. */
 function mayWait({ status }: Task): boolean {
   if (status.state === "rejected" || taskReasonOf(status) === "not-started") return false;
   return !NOT_STARTED.includes(status.container?.exitCode);
@@ -75,7 +75,7 @@ function wasKilled({ status }: Task): boolean {
   return taskReasonOf(status) === "non-zero-exit" && status.container?.exitCode === KILLED;
 }
 
-/** Whether a machine has ended a task of `needed` since the deployment wrote the service `name`. */
+/** Whether a task of the dependency `needed` was interrupted, or had to leave its node, since the deployment wrote the service `name`. */
 function wasDependencyInterrupted(
   { view, progress }: Rollout,
   needed: string,

@@ -13,10 +13,7 @@ interface Held {
   readonly volumes: ReadonlySet<string>;
 }
 
-/**
- * Tracks what must be gone before a service is written: itself in another mode, since a mode cannot change, and the services that
- * leave it a volume. Otherwise a database could run twice on the same data. Reads the state once, when first asked.
- */
+/** Tracks what must be gone before a service is written: a service of the same name in another mode, since a mode cannot change, and the services whose volumes it takes over. Otherwise a database could run twice on the same data. Reads the state lazily, once. */
 export class Handover {
   readonly #rollout: Rollout;
   #givers: ReadonlyMap<string, readonly Service[]> | undefined;

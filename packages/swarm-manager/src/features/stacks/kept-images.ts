@@ -32,7 +32,7 @@ const REASONS: Readonly<Record<KeptImage["reason"], string>> = {
   "restored-image-failed": "it has data, and did not run on the image of the rollback",
 };
 
-/** The rollback to `good` after the stack's deployment has failed. Undefined if all services return. */
+/** Builds the partial rollback to `good` after the stack's deployment has failed. Undefined if no service keeps its new image. */
 export function keepImages(
   rollout: Rollout,
   stack: Stack,

@@ -24,7 +24,7 @@ export function isUnderWay(rollout: Rollout, name: string): boolean {
   return summary.running.length + summary.starting.length + released.length > 0;
 }
 
-/** Whether a later rollback can return to the service as this deployment has it. */
+/** Whether the service has run in this deployment, so that a later rollback may keep this version of it. */
 export function hasRunIn(rollout: Rollout, name: string): boolean {
   return ranWell(rollout, name) || (!rollout.isRollback && isUnderWay(rollout, name));
 }

@@ -61,7 +61,7 @@ export function nextSteps(
   const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
   if (failed !== undefined && !rollout.isRollback)
     return now([{ type: "end", failure: failed.failure }]);
-  // The services that need a database would fail too, and keep it down for that long.
+  // End this rollback now, so that the next one tries the service's other image. Waiting for its dependents to fail too would prolong the outage.
   const recoverable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
   if (recoverable !== undefined) return now([{ type: "end", failure: recoverable.failure }]);
   const networks = content.networks

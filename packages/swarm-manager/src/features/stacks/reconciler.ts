@@ -12,7 +12,7 @@ export function createStackReconciler({
   newId,
 }: Pick<LeaderContext, "store" | "clock" | "newId">): LeaderReconciler {
   const leadsSinceMs = clock.now();
-  /** The stacks whose tasks, nodes and volumes matter. */
+  /** The stacks that are being deployed or removed. Only they react to changes of tasks, nodes and volumes. */
   const changing = new Set<string>();
   let restMs = 0;
 

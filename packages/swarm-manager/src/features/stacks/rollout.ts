@@ -88,7 +88,7 @@ export class Rollout {
     );
   }
 
-  /** A running member waits for a missing one, which therefore must not wait for it. */
+  /** Whether the running cluster member `name` waits for the missing member `other`. A dependency of `other` on `name` is then ignored, to avoid a deadlock. */
   #awaitsMember(name: string, other: string): boolean {
     const members = this.progress.get(name)?.state === "waiting" ? this.clusterMembers(name) : [];
     return (

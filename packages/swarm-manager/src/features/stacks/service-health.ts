@@ -77,7 +77,7 @@ interface Failing {
   readonly last: Task | undefined;
 }
 
-/** The failures since a new task last started that has kept running. */
+/** The current streak of failures: those since the last start of a new task that stayed up for `monitorMs`. */
 function failingOf(
   { summary, progress, nowMs }: WatchedService,
   monitorMs: number,
@@ -203,7 +203,7 @@ function mayBecomeSchedulable(view: View, task: Task): boolean {
 function lastChanceAtMs(view: View, task: Task | undefined): number {
   const volumes = task === undefined ? [] : pinnedVolumesOf(view, task);
   const users = volumes.flatMap(({ name }) => usersOf(view, name)).filter(hasEnded);
-  // Each standby copy updates its volumes.
+  // Every standby copy changes a volume's `updatedAtMs`, so use the time of the pin instead.
   const pins = volumes.map((each) => (each.standby ? { updatedAtMs: each.sinceMs } : each));
   return [...pins, ...users, ...view.list("node")].reduce(
     (atMs, { updatedAtMs }) => Math.max(atMs, updatedAtMs),

@@ -150,7 +150,7 @@ function accept(tx: Transaction, { secretHash, keyHash }: Request<"acceptInvitat
   tx.update({ ...user, keys, invitation: undefined });
 }
 
-/** Creates the CA for user access if it is missing. There is none before the first user, and after the rotation of a compromised root. Earlier keys do not count then. */
+/** Creates the CA for user access if it is missing. There is none before the first user, and after the rotation of a compromised root. Creating it revokes all existing user keys and invitations. */
 function provideAuthority(tx: Transaction, { crypto }: ControlContext): void {
   const cluster = requireCertificates(tx, "Inviting a user");
   if (cluster.keys.userAuthority !== undefined) return;

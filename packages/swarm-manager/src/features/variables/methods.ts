@@ -40,7 +40,7 @@ export const variableWrites: WriteMethods<VariableWrites> = {
         throw invalid(
           `too many variables: a stack can store at most ${VARIABLES_MAX} variables. Nothing changed. Repeat the command with fewer variables`,
         );
-      // The guard sees only changes. A request without one would confirm a guessed value.
+      // Check access here too, because the transaction guard sees only writes. Otherwise a request that changes nothing would succeed, and so confirm a guessed value.
       requireStackAccess(caller, request.stack);
       validateName(request.stack);
       request.set.forEach(validateVariable);

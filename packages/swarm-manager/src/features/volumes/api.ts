@@ -39,7 +39,7 @@ export interface VolumeView {
   readonly services: readonly string[];
   /**
    * The volume's group, shared by all volumes and paths that tasks use together, directly or through other volumes. They move together, and are
-   * copied at one instant. It is the first of their names. Absent if the volume has no node.
+   * copied at one instant. The group is identified by the first of their names. Absent if the volume has no node.
    */
   readonly group?: string | undefined;
   /** Up to ten tasks that wait for the volume. */

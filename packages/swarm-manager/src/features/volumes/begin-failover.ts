@@ -50,7 +50,7 @@ export function beginFailover(
   for (const name of new Set([...group, ...names])) {
     const volume = volumeNamed(tx, name);
     const isCopied = names.includes(name);
-    // A copy that the swarm has found may replace the empty volume that a deployment has made on its node.
+    // Skip a volume that is on the target node already. The exception is an untracked copy, which may replace the empty volume that a deployment created there.
     if (volume?.nodeId === nodeId && (isRecorded || !isCopied)) continue;
     if (volume !== undefined && !hasLostSource(volume)) requireResting(tx, volume);
     if (volume?.isCreated === true && !isCopied)

@@ -83,7 +83,7 @@ function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveReq
 /** Whether the request only cancels the current move, because it names the node that has the volume. */
 function asksToStay(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
   if (volume.nodeId !== request.nodeId) return false;
-  // A restore changes nothing while the tasks still run.
+  // An in-place restore overwrites nothing during its pre-copy phase (`isEarly`), so it can still be cancelled then.
   const isOverwriting = isInPlace(volume) && volume.move?.isEarly !== true;
   const concernsImport = request.uploadId !== undefined || isOverwriting;
   const acceptsDoubtfulData = request.withoutCopy === true && mayBeInDoubt(view, volume);
@@ -92,7 +92,7 @@ function asksToStay(view: View, volume: Volume, request: VolumeMoveRequest): boo
 
 function cancelMove(tx: Transaction, volume: Volume): void {
   cancelCompanions(tx, volume);
-  // The failure of a blocked volume tells users why no task starts.
+  // Preserve the `failure` message of a blocked volume, because it explains why no task starts.
   const isBlocked = volume.move === undefined && volume.partialImportId !== undefined;
   tx.update({ ...volume, move: undefined, failure: isBlocked ? volume.failure : undefined });
 }
@@ -138,7 +138,7 @@ function pinWhereFound(tx: Transaction, name: string): void {
   tx.create<Volume>({ kind: "volume", id: volumeId(name), ...pin });
 }
 
-/** Whether the data may be incomplete or outdated. A user accepts them with a move to their own node, which begins a new pin. */
+/** Whether the volume's data may be incomplete or outdated. To accept the data, a user moves the volume with `--no-copy` to the node that already has it, which creates a new pin. */
 function mayBeInDoubt(view: View, volume: Volume): boolean {
   if (volume.move !== undefined) return false;
   if (volume.partialImportId !== undefined) return true;
@@ -147,7 +147,7 @@ function mayBeInDoubt(view: View, volume: Volume): boolean {
   return !runs && last?.status.state === "rejected";
 }
 
-/** Lists the volumes that must move along. Users choose an existing copy for each volume separately, and import each volume of a lost node. */
+/** Lists the other volumes that must move together with the requested one. A move with `--no-copy` has none, because users choose the copy of each volume separately. An import omits those that cannot be copied, such as volumes on a lost node: each needs its own import. */
 function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   const { name, nodeId, uploadId, withoutCopy } = request;
   if (withoutCopy === true || volumeNamed(view, name)?.nodeId === nodeId) return [];

@@ -36,7 +36,7 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
   if (node === undefined || move.source === undefined) return;
   const { nodeId, failure, partialImportId } = volumeNamed(store.view(), name) ?? {};
   const hasArrived = nodeId === move.toNodeId && failure === undefined;
-  // The staging volume of such a move may hold the only complete data.
+  // If the move had begun to overwrite the volume in place, its staging volume may hold the only complete data.
   const wasOverwriting = partialImportId === move.id;
   try {
     await withDeadline(clock, MOVE_STALL_TIMEOUT_MS, async (signal) => {
@@ -49,7 +49,7 @@ export async function cleanUpTarget(context: CleanupContext, moving: MovingVolum
     });
     // The volumes of a restore may be from different times now, so a user must decide.
     if (!wasOverwriting || move.restore !== undefined) return;
-    // The node has whole data now, or no volume, and then rejects the tasks.
+    // Unblock the volume. The node now either has complete data, or lacks the volume and rejects its tasks.
     await store.update((tx) => {
       const volume = volumeNamed(tx, name);
       if (volume?.partialImportId === move.id) tx.update({ ...volume, partialImportId: undefined });

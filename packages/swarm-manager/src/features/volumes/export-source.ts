@@ -75,7 +75,7 @@ export async function findOtherCopy(
   throw new ExportError("not-found", `that node has no copy of volume ${name}, or does not answer`);
 }
 
-/** Whether the standby's store is unpacked: if it gets no further copies and has no points, or its node knows no other way. */
+/** Whether the standby's copy store must be unpacked in place. That applies to a store without recovery points, if it is a fallback for a lost node, or if its node does not list it in the history. */
 async function mustUnpack(
   { standby }: VolumeView,
   isAskedFor: boolean,

@@ -86,8 +86,7 @@ export class MoveAttempt {
       await transfer.check();
       if (transfer.needsCopy) transfer.requireUnused();
     });
-    // The tasks are stopped now, so the last copy runs beside the second check. It waits only if the check may add a
-    // volume, which a task has created since the first one.
+    // The tasks are stopped now, so run the final copy concurrently with the second check to shorten the downtime. Wait for the check first only if it may find a volume that a task created after the first check.
     const mayAddVolume = volumesToCopy().length < transfers.size;
     if (mayAddVolume) await secondCheck;
     const rest = volumesToCopy();
@@ -133,7 +132,7 @@ export class MoveAttempt {
     );
     await this.#enter("copying");
     for (const steps of all) await steps.stage();
-    // No task is stopped for a rollback that has ended meanwhile.
+    // This throws if the rollback has ended meanwhile, so that no task is stopped needlessly.
     this.#isCleared();
     await this.#stopTasks();
     while (!this.#isCleared()) await this.#untilChanged();
@@ -215,7 +214,7 @@ export class MoveAttempt {
     if (inPlace.length === 0) return;
     await updateMoves(this.#context.store, inPlace, (tx, volume) => {
       const { partialImportId, move } = volume;
-      // The mark of an earlier import stays, because that import may have damaged the data already.
+      // The `partialImportId` of an earlier import stays, because that import may have damaged the data already.
       const hasEarlierMark = partialImportId !== undefined && partialImportId !== move.id;
       if (!hasEarlierMark)
         tx.update({ ...volume, partialImportId: isOverwriting ? move.id : undefined });
@@ -246,7 +245,7 @@ export class MoveAttempt {
     }
   }
 
-  /** Stores the progress, and rejects if there is none, or a node goes down. */
+  /** Stores the progress periodically. Rejects if the move stalls, or one of its nodes goes down. */
   async #watch(): Promise<void> {
     const { store, clock } = this.#context;
     const { signal } = this.#ended;

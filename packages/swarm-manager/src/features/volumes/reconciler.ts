@@ -126,7 +126,7 @@ class VolumeReconciler implements LeaderReconciler {
     });
   }
 
-  /** Marks the old copy of a moved volume on its former node. After a failover or a restore, the state remembers to do that. Never rejects. */
+  /** Marks the old copy of a moved volume on its former node. After a failover or a restore, the standby cleaner does that instead. Never rejects. */
   async #markOldCopy({ name, nodeId, sinceMs, move }: MovingVolume): Promise<void> {
     const { store, clock, open } = this.#context;
     const view = store.view();

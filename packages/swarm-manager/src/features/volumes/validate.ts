@@ -62,7 +62,7 @@ export function validateTarget(
       );
   }
   const volume = volumeNamed(view, name);
-  // A restored manager has the id of another machine.
+  // A volume that stays on its node needs no placement check, unless it awaits a backup: a restored manager keeps its node id on a different machine.
   if (volume?.nodeId === node.id && awaitedBackupOf(volume) === undefined) return;
   for (const { service, spec } of allUsersOf(view, name)) {
     if (!meetsConstraints(node, spec))

@@ -58,7 +58,7 @@ export function setNode(
   });
 }
 
-/** Whether an import or a restore overwrites the volume on its own node. There is no way back from that. */
+/** Whether an import or a restore overwrites the volume on its own node. Unlike a move, that leaves no original on another node. */
 export function isInPlace({ nodeId, move }: Volume): boolean {
   return move?.toNodeId === nodeId;
 }

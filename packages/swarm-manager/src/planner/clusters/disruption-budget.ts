@@ -11,7 +11,7 @@ export function disruptionAllowedAtMs(view: View, service: Service, successor: T
   const members = clusterMembers(view, service.spec);
   const own = members.find(({ live }) => live.some(({ id }) => id === successor.id));
   if (own === undefined) return 0;
-  // Otherwise one plan could stop two members, each of which sees the other one running.
+  // Members stop in order. Otherwise one plan could stop two members, each of which sees the other one running.
   const isBehind = !isMissing(own) && members.slice(0, members.indexOf(own)).some(isAboutToStop);
   const others = members.filter((member) => member !== own);
   return isBehind ? Infinity : Math.max(0, ...others.map(({ steadyAtMs }) => steadyAtMs));

@@ -38,7 +38,7 @@ export class WaitingTasks {
     if (causes.size > 0) causes.add(FREE_ADDRESSES);
     for (const id of changed.tasks) {
       const task = view.get("task", id);
-      // A task that only continues an earlier plan frees nothing. The checked tasks of its node would be due again.
+      // An unchanged task is listed only to continue an earlier plan, and frees no resources. Treating it as a change would requeue the tasks of its node that were already checked.
       const isUnchanged = task !== undefined && task === this.#tasks.get(id);
       this.#replace(id, task);
       if (isUnchanged || this.#byCause.size === 0) continue;

@@ -30,7 +30,7 @@ export function updateConfigOf(service: Service): UpdateConfig {
   const isRollback = state === "rollback-started" || state === "rollback-paused";
   const { mode, update, rollback } = service.spec;
   const config = (isRollback ? rollback : update) ?? DEFAULT_UPDATE_CONFIG;
-  // Two tasks on one node cannot use the same host port, so start-first would wait forever.
+  // Two tasks of a global service on one node cannot use the same host port, so start-first would wait forever.
   const isAlone = mode.type === "global" && hostPortsOf(service.spec).length > 0;
   return isAlone ? { ...config, order: "stop-first" } : config;
 }

@@ -79,7 +79,7 @@ function oldTaskStays(context: ServiceContext, task: Task, { order }: UpdateConf
     if (atMs > context.out.nowMs) context.out.wakeAt(atMs, context.service);
     return atMs > context.out.nowMs;
   };
-  // After that time, the new task has waited in vain for a place beside the old one.
+  // A new task that still cannot be placed at this time stops waiting for capacity beside the old one, which is then stopped first.
   const placeAtMs = task.createdAtMs + START_FIRST_WAIT_MS;
   if (predecessorOf(context.view, task) !== undefined) {
     const allowedAtMs = disruptionAllowedAtMs(context.view, context.service, task);

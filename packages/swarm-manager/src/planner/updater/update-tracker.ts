@@ -75,10 +75,7 @@ export class UpdateTracker {
     return true;
   }
 
-  /**
-   * Whether the tracker is valid for this version of the service: nothing has changed, or only the update has begun. No
-   * task of the update existed before.
-   */
+  /** Switches the tracker to this version of the service if its data stay valid, and returns whether it did. They stay valid if nothing has changed, or if the update has only just begun and so has no tasks yet. */
   follows(service: Service): boolean {
     const before = this.#service;
     const hasBegun = this.phase === "idle" && phaseOf(service.updateStatus) === "updating";

@@ -120,10 +120,7 @@ function isBeingUpdated(view: View, { serviceId }: Task): boolean {
   return phase === "updating" || phase === "rolling-back";
 }
 
-/**
- * Whether a change of the task needs no action. Without a running update, that is true of up-to-date tasks; during an
- * update, of new tasks that do not run yet, except successors.
- */
+/** Whether a change of the task needs no action. Outside an update, that is true of up-to-date tasks. During an update, it is true of new tasks that do not run yet. A task that is being prepared while its predecessor runs (see `predecessorOf`) always needs action. */
 function needsNoAction(view: View, task: Task): boolean {
   const service = view.get("service", task.serviceId);
   if (service === undefined) return true;
@@ -173,7 +170,7 @@ function planService(context: ServiceContext, trackers: Trackers): "settled" | u
   }
   if (tracker.isSettled) {
     trackers.delete(service.id);
-    // A deployment removes a lost task that may run only once. The last task of its replica is then an outdated one.
+    // Do not cache a service with the restart condition `none` as settled. A deployment may remove its lost task, which leaves an outdated task as the last one of that replica.
     return service.spec.task.restart.condition === "none" ? undefined : "settled";
   }
   continueUpdate(context, tracker);

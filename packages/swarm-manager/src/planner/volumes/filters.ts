@@ -51,7 +51,7 @@ export function volumeFilters(
   return [...filters, supported, ...sharerFilters(pins, task)];
 }
 
-/** Why no task may start with the volume's data, to follow its name. `undefined` if tasks may. */
+/** Why no task may start with the volume's data, as a phrase that follows the volume's name in a message. `undefined` if tasks may start. */
 export function blockedReasonOf(
   volume: Pick<Volume, "partialImportId" | "newerNodeId">,
 ): string | undefined {

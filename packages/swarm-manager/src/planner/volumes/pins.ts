@@ -165,7 +165,7 @@ function readHome(view: View, name: string): VolumeLocation {
   return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
 }
 
-/** Whether a pin is binding. A pin without data gives way if no task has it, and the data may be elsewhere: a node can lack a path. */
+/** Whether a pin is binding. One with data or a move always is. One without data is binding only while a live task uses it, or if it is for a named volume that no other node has. */
 function holds(view: View, volume: Volume): boolean {
   const { name, nodeId, isCreated, move, replica } = volume;
   if (nodeId === "" || isCreated || move !== undefined) return nodeId !== "";

@@ -60,7 +60,7 @@ type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
 /** Caches the volume consumers of each immutable revision, because every waiting task of a stack needs them. */
 const usersInRevision = new WeakMap<Revision, UsersByVolume>();
 
-/** The services of the revision being deployed. A deployment writes its services one after the other, so some do not exist yet. */
+/** The services of the revision being deployed, by the volumes that they mount. A deployment writes its services one after the other, so some do not exist yet. */
 export function comingServices(view: View, stack: Stack | undefined): UsersByVolume {
   const deployment = stack?.deployment;
   const revision =

@@ -82,7 +82,7 @@ test("long lists leave forks for explanations, and are also read if no fork is f
   for (let at = 0; at < ids.length; at += 500)
     await create(store, ...ids.slice(at, at + 500).map((id) => task(id, "n1")));
   const lists = Array.from({ length: FORKS_MAX }, () => api.listTasks());
-  // The lists have begun by then, and wait for their next turn.
+  // The lists have begun by then, and wait for their next time slice.
   await new Promise((resolve) => setImmediate(resolve));
   await expect(api.explain({ kind: "node", id: idOf("n2") })).resolves.toBeDefined();
   for (const list of await Promise.all(lists)) expect(list).toHaveLength(ids.length);

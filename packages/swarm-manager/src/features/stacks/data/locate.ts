@@ -97,7 +97,7 @@ function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: DataLocat
     const suitable = copies.filter(({ node }) => suits(node));
     return mayDiffer(suitable) ? suitable.map(({ node }) => node) : [];
   }
-  // After a release, the user chooses the node.
+  // After a pin was released, the user chooses the node.
   if (volumeNamed(homes.view, name)?.nodeId === "") return [];
   return [...homes.view.list("node")].filter(
     (node) => suits(node) && node.description?.engine.volumes !== undefined,

@@ -42,7 +42,7 @@ export function neededPoint(
   const point = pointOf(view, [...content.services.map(({ spec }) => spec), ...live], nowMs);
   if (point === undefined) return undefined;
   if (!isRollback && content.services.some((each) => mayChangeData(rollout, each))) return point;
-  // Nothing delays the way out of a failed deployment.
+  // A forced deployment, or the rollback of an unsuccessful one, must not wait for an optional recovery point.
   const isUrgent = isForced || (isRollback && running?.state !== "deployed");
   if (isUrgent || understoodVersion(view) < MOMENTS_SINCE) return undefined;
   const optional = pointOf(view, live, nowMs);

@@ -189,7 +189,7 @@ function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHisto
   ]);
 }
 
-/** The refusal that offers the closest points, with the command that takes them. */
+/** Builds the error that makes the user choose. It lists the closest recovery points, and the command that restores them. */
 function mustChoose(
   { stack, target }: Search,
   cause: string,

@@ -3,7 +3,7 @@ import { dataPathOf } from "@waggle/swarm-state/internal";
 import { isJob } from "../../../control/methods/service.ts";
 import { keepsOwnData, ownVolumesOf } from "../../../planner/volumes/own-data.ts";
 
-/** Whether `next` would run another image on data that the service has written as `present`. */
+/** Whether `next` would run a different image on data that the service has written with its current spec. */
 export function changesImageOnData(view: View, present: ServiceSpec, next: ServiceSpec): boolean {
   if (isJob(present) || isJob(next) || hasSameImage(present, next)) return false;
   const written = writableSourcesOf(present);

@@ -6,7 +6,7 @@ import { placeOf } from "../../../rules/volume-advice.ts";
 import { durationText } from "../../../rules/format.ts";
 import type { DataLocation } from "./data-locations.ts";
 
-/** For each volume of a revision that gets a standby copy, how old that may be, and how long points are kept. And why a service gets none. */
+/** Plans the standby copies of a revision. Returns each volume's maximum copy age and recovery point retention, and warnings about services that cannot get a standby copy. */
 export function plannedStandbys(
   view: View,
   { services }: RevisionSpec,

@@ -103,7 +103,7 @@ const files = (kind: "secret" | "config"): Rule<readonly FileReference[]> =>
     fields<FileReference>({
       id: ownObject(kind),
       name: any,
-      // The file is on the node's disk too.
+      // Refuse setuid, setgid and sticky bits, because the file also exists on the node's disk.
       file: ({ mode }) => (mode > 0o777 ? `a ${kind} with a mode above 0777` : undefined),
     }),
   );

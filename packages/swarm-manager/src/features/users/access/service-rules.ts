@@ -160,7 +160,7 @@ export const networkRule: Rule<NetworkSpec> = fields<NetworkSpec>({
   ingress: never("the option ingress"),
   encrypted: any,
   ipv6: any,
-  // It could hide a network that nodes need.
+  // A user-chosen subnet could shadow a network that the nodes need to reach.
   ipv6Subnet: never("a subnet of its own"),
   addressing: never("a subnet of its own"),
 });

@@ -22,7 +22,7 @@ export interface Restoration extends Pick<VolumeMove, "origin"> {
   readonly name: string;
   readonly source: NonNullable<VolumeMove["source"]>;
   readonly restore: VolumeRestore;
-  /** The node that the user has chosen is for another member of the cluster. */
+  /** Whether to ignore the requested node, because the user chose it for another member of the cluster. */
   readonly ignoresNode?: boolean;
 }
 

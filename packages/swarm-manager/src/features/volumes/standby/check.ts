@@ -34,7 +34,7 @@ export async function canKeepCopies(run: StandbyRun, node: Node): Promise<boolea
   }
 }
 
-/** Verifies a part of each of the group's copy stores, and records which are damaged or missing. Returns false if the current one is. */
+/** Verifies a part of each of the group's copy stores, and records which are damaged or missing. Returns false if the current store is damaged or missing. */
 export async function checkStores(run: StandbyRun): Promise<boolean> {
   const standbys = run.group.volumes.flatMap(({ standby }) => standby ?? []);
   const copies = standbys.flatMap(({ copy }) => copy ?? []);

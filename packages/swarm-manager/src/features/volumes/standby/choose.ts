@@ -141,7 +141,7 @@ async function findTarget(
   throw new CopyBlockedError(`No other node can keep the copy. ${SUITABLE_NODE}${lastRefusal}`);
 }
 
-/** The nodes to ask. Those that have not failed come first, then those that support recovery points, then managers, then nodes with few standbys. */
+/** Lists the candidate nodes for a standby copy, best first. Prefers nodes that have not failed, then those that support recovery points, those without another member of the same cluster, managers, and finally nodes with few standby copies. */
 function candidatesOf({ store, group }: StandbyRun, failedNodeIds: readonly string[]): Node[] {
   const view = store.view();
   const failureRank = ({ id }: Node): number => failedNodeIds.indexOf(id);

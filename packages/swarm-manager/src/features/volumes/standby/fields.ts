@@ -128,7 +128,7 @@ export function afterArrival<T extends Volume>(tx: Transaction, volume: T): T {
         : { earlier, obsolete: [...obsolete, ...used] };
     return withStandby(volume, { ...change, ...leftovers, copy: undefined });
   }
-  // A store on the new node is no standby. Without points, it may even share its files with the volume.
+  // A copy store on the volume's new node cannot serve as its standby copy. Without recovery points, it may even share its files with the volume.
   if (copy?.nodeId !== toNodeId) return withStandby(volume, change);
   const others = volume.standby?.earlier?.filter(({ storeId }) => storeId !== copy.storeId);
   const earlier =

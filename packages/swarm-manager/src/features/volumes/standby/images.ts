@@ -55,7 +55,7 @@ export function createStandbyImageLoader({
     concerns: (name, { services }, view) =>
       usersOf(view, name).some(({ serviceId }) => services.some(({ id }) => id === serviceId)),
     allKeys: (view) => Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name),
-    // Each copy changes its volume.
+    // Every standby copy updates the volume object, and so triggers a check of its images.
     keysOf: ({ object }) =>
       object.kind === "volume" && object.standby !== undefined ? [object.name] : [],
     reconcile,

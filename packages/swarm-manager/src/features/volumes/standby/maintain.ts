@@ -74,7 +74,7 @@ async function makeCopy(
   const { store, clock } = run;
   const { volume, settings, retries, point } = standby;
   const startMs = clock.now();
-  // The choice asks this node too.
+  // Check the source node first, because `chooseTarget` queries it too.
   const source = requireObject(store.view(), "node", volume.nodeId);
   await checkNode(run, source);
 

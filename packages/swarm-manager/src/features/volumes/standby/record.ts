@@ -20,7 +20,7 @@ import {
 import { isPrimaryAvailable, isNeededByMove, isTurnedOff } from "./group.ts";
 import type { StandbyRun } from "./run.ts";
 
-/** Records what the services ask for. If none asks, a volume keeps its last copy. If a user has turned the standby off, for some days only. */
+/** Stores the standby settings that the services request. If none requests a standby, the volume keeps its last copy: indefinitely, or for `STANDBY_UNWANTED_MS` if a user has turned the standby off. */
 export async function recordSettings(run: StandbyRun): Promise<void> {
   const { store, clock, group } = run;
   const { settings, askedBy } = group;
@@ -28,7 +28,7 @@ export async function recordSettings(run: StandbyRun): Promise<void> {
     await writeStandbys(run, () => ({ settings, askedBy }));
     return;
   }
-  // Earlier managers could not store an earlier store, so the copy stays as it is until all are updated.
+  // Managers of earlier releases do not know `standby.earlier`, so the copy is not retired until all managers are updated.
   const canEnd = ({ standby }: Volume): boolean =>
     standby?.copy === undefined || understoodVersion(store.view()) >= POINTS_SINCE;
   const turnedOff = group.volumes.filter(
