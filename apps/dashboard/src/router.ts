@@ -24,7 +24,7 @@ export function pageOfStack(name: string): string {
 /** Pages of earlier releases that are now tabs of the page Nodes. */
 const UNDER_NODES = ["managers", "gossip"];
 
-/** Returns whether the address had a token. It is taken out, so that screenshots and copied addresses do not have it. */
+/** Updates the route from the URL fragment, and returns whether it contained a token. The token moves to session storage, so that screenshots and copied URLs do not reveal it. */
 function readAddress(): boolean {
   const [first = "", ...parts] = location.hash.slice(1).split("/");
   const given = /^token=(\w+)$/.exec(first)?.[1];

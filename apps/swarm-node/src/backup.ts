@@ -59,7 +59,7 @@ export async function saveBackup(
   const record = () =>
     recordBackup(client, { withVolumes: all === true, signal }, progressLines(io));
   if (file === "-") {
-    // Other commands exit with 0 when the reader closes the pipe.
+    // Remove the handler that exits with 0 on a closed pipe: an incomplete backup must fail.
     process.stdout.removeAllListeners("error");
     await saveArchive(content).catch(
       explainInterrupt(io, "interrupted. The backup is incomplete."),
@@ -82,7 +82,11 @@ export async function saveBackup(
   io.out(`Wrote ${file} (${kilobytes} kB). To restore it, you need ${needed}.\n`);
 }
 
-/** Returns the key as users see it. @throws NodeError `invalid-argument` */
+/**
+ * Reads and validates a key file. Returns the key in its `SWMKEY-1-…` form.
+ *
+ * @throws NodeError `invalid-argument`
+ */
 async function readKeyFile(path: string, io: CliIo): Promise<string> {
   // The exit code is that of a failure, not of wrong usage.
   const text = await readText(path, io).catch((cause: unknown) => {

@@ -2,7 +2,7 @@ import { NodeError } from "@waggle/node/host";
 
 export { codeOf, messageOf } from "@waggle/node/internal";
 
-/** Creates the error for a command that cannot be carried out as given. */
+/** Creates the error for a command that cannot run with the given arguments. */
 export function refusal(message: string, options?: ErrorOptions): NodeError {
   return new NodeError("invalid-argument", message, options);
 }

@@ -10,7 +10,7 @@ const POLL_MS = 200;
 /** Automatic route certificates and their certificate authorities (CAs). */
 export interface Certificates {
   list(options?: CallOptions): Promise<CertificateJson[]>;
-  /** Starts a renewal, which the leader carries out. */
+  /** Asks the leader to renew a certificate, without waiting for the result. */
   renew(host: string, options?: CallOptions): Promise<void>;
   /** Waits for a renewal to finish, by default for 5 minutes. Rejects with `refused` if it fails. */
   waitForRenewal(host: string, options?: CallOptions): Promise<CertificateJson>;

@@ -87,7 +87,7 @@ export async function execDetached(
   });
 }
 
-/** Resolves to the path of the command. */
+/** Creates an exec instance, and resolves to its URL path. */
 async function create(
   http: Connection,
   task: string,

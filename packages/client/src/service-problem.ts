@@ -16,9 +16,9 @@ const ENDED = ["complete", "failed", "rejected"];
 /** Why a replica does not run. */
 export interface ServiceProblem {
   readonly reason: string;
-  /** It cannot run without a change. */
+  /** Whether the replica cannot run until someone changes something. */
   readonly isStuck: boolean;
-  /** It completed successfully and is not restarted. */
+  /** Whether the replica completed successfully and will not be restarted. */
   readonly isComplete: boolean;
 }
 

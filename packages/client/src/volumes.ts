@@ -30,7 +30,7 @@ export interface VolumeMoveOptions extends CallOptions {
   readonly replace?: boolean | undefined;
   /** Uses the volume that the target has, as it is. */
   readonly noCopy?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
   readonly alone?: boolean | undefined;
 }
 
@@ -66,7 +66,7 @@ export interface VolumeFailoverOptions extends CallOptions {
   readonly store?: string | undefined;
   /** Uses the copy even if some of its files are damaged. */
   readonly allowDamage?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
   readonly alone?: boolean | undefined;
 }
 
@@ -78,7 +78,7 @@ export interface VolumeRestoreOptions extends CallOptions {
   readonly node?: string | undefined;
   /** Leaves the recovery point's `Others` unchanged. By default they are restored too, unless `into` is set. */
   readonly only?: boolean | undefined;
-  /** Lets one member of a cluster get other data while the others keep theirs. Default: that is refused. */
+  /** Allows changing the data of one member of a clustered service while the other members keep theirs. By default, that is refused. */
   readonly alone?: boolean | undefined;
   /** A volume and a history entry for each other cluster member. All are restored together. Default: none. */
   readonly members?: readonly { readonly name: string; readonly point: string }[] | undefined;
@@ -94,7 +94,7 @@ export interface VolumeWaitOptions extends CallOptions {
 export interface Volumes extends Partial<LaterVolumeMethods> {
   list(options?: VolumeListOptions): Promise<PinnedVolumeJson[]>;
   inspect(name: string, options?: CallOptions): Promise<PinnedVolumeJson>;
-  /** Starts a move, which the managers carry out. A move to the volume's own node cancels the current one. */
+  /** Starts a move, without waiting for it. A move to the node that already holds the volume cancels the move in progress. */
   move(name: string, node: string, options?: VolumeMoveOptions): Promise<PinnedVolumeJson>;
   /** Downloads the live files as a tar archive. The timeout applies to each chunk. */
   export(name: string, options?: VolumeExportOptions): AsyncIterable<Uint8Array>;
@@ -224,7 +224,7 @@ async function waitForMove(
     }
   }
   const isElsewhere = move !== undefined && volume.Node?.ID !== move.To.ID;
-  // A restore that is cancelled leaves the volume on the node that it should have arrived on.
+  // A restore may target the volume's current node, so the node does not reveal a cancellation. An unchanged `Since` does.
   const isUnchanged = move?.Restore === true && volume.Since === begun.Since;
   if (volume.Failure === undefined && !isElsewhere && !isUnchanged) return volume;
   const stays =

@@ -10,7 +10,7 @@ import type { ServiceJson, TaskJson } from "./types/objects.ts";
 const POLL_MS = 200;
 const STABLE_MS = 2_000;
 const TIMEOUT_MS = 300_000;
-/** The last request gets this time, even if less of the wait is left. */
+/** The minimum timeout of a request, even if the overall deadline is closer. */
 const REQUEST_MS_MIN = 1_000;
 /** States of tasks that a node works on. Those in state `ready` wait, for example for their restart delay. */
 const ACTIVE = ["assigned", "accepted", "preparing", "starting", "running"];
@@ -118,13 +118,13 @@ async function observe(
   if (isConverged) return { service, line, outcome: "converged", tasks: done };
   const current = await tasksOf({ "_up-to-date": "true" });
   const found = findProblem(current, waitedMs);
-  // Completed tasks are no problem of a job: the others follow.
+  // In a job, a completed task is normal: the remaining tasks will follow.
   const problem = isJob && found?.isComplete === true ? undefined : found;
   return {
     service,
     problem,
     line: problem === undefined ? line : `${line}: ${problem.reason}`,
-    // The settings of an update decide when it has failed. The tasks of a job may wait for each other.
+    // Never report `stuck` while busy: an update's own settings decide when it has failed, and a job's tasks may wait for each other.
     outcome: isBusy ? "waiting" : outcomeOf(problem),
     tasks: current.filter(({ Status }) => ["running", "complete"].includes(Status.State)),
   };

@@ -18,7 +18,7 @@ export class EngineApiError extends Error {
   readonly code = "engine-api-error";
   /** HTTP status of the response. */
   readonly status: number;
-  /** The response has it in the header `Waggle-Reason`, so that its body stays as in Docker. */
+  /** A machine-readable cause. It is sent in the `Waggle-Reason` header, so that the body matches Docker's. */
   readonly reason?: ClientErrorReason | undefined;
 
   constructor(

@@ -6,7 +6,7 @@ export const PATH_PARAMETER_LENGTH_MAX = 1_024;
 export const URL_LENGTH_MAX: number = 1024 * 1024;
 /** Unknown fields that the warnings of one response name. Others are counted. */
 export const IGNORED_FIELDS_MAX = 32;
-/** Characters of such a field's path. Longer ones are cut. */
+/** Characters of an unknown field's path in a warning. Longer paths are truncated. */
 export const IGNORED_FIELD_CHARS_MAX = 256;
 /**
  * Simultaneous connections. Another one replaces the connection that has been without a request for the longest time. If
@@ -76,7 +76,7 @@ export const ROOT_WARNING_MS = 15_552_000_000;
 export const CONTAINER_NETWORKS_MAX = 64;
 /** Events of tasks that a manager keeps, about 10 MB. A client that needs older ones gets a `gap` event. */
 export const TASK_EVENTS_MAX = 30_000;
-/** Events of services, nodes, networks, secrets and configs that a manager keeps. */
+/** Events of all types other than tasks that a manager keeps. */
 export const OBJECT_EVENTS_MAX = 10_000;
 /** With less memory than this, a manager keeps fewer events in proportion. */
 export const EVENTS_MEMORY_BYTES = 4_000_000_000;
@@ -94,7 +94,7 @@ export const EXEC_CLIENT_CHECK_MS = 1_000;
 /** Shortest prefix of a task's id for `docker exec` and `docker cp`. A shorter one could be the name of another object. */
 export const TASK_PREFIX_CHARS_MIN = 6;
 
-/** Time without new bytes after which the upload of a backup is ended. */
+/** Time without new bytes after which the upload of a backup, or of an image or bundle blob, is aborted. */
 export const UPLOAD_IDLE_MS_MAX = 30_000;
 /** Bytes of an archive for `docker cp` that are read before the response begins. Until then, an error can still be shown. */
 export const ARCHIVE_HELD_BYTES: number = 1024 * 1024;
@@ -138,7 +138,7 @@ export const ATTACH_FRAME_BYTES_MAX: number = 64 * 1024;
 /** The copy of an image ends if the Docker Engine sends nothing for this long. The Engine packs an image before it sends it. */
 export const IMAGE_COPY_SILENCE_MS_MAX = 600_000;
 
-/** The longest pause that an export can ask for. */
+/** The longest pause of a volume's tasks that an export can request. */
 export const EXPORT_PAUSE_MS_MAX = 300_000;
 
 /** The shortest time between two notes about the progress of an export. */

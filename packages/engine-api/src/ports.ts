@@ -142,7 +142,7 @@ export interface SwarmPort {
 
 /** Invitations and dashboard links for remote users. */
 export interface UsersPort {
-  /** The managers' ports for users, as `host:port`. */
+  /** The addresses at which the managers accept users' TLS connections, as `host:port`. */
   addresses(): readonly string[];
   /** Creates a secret, and lets `store` write its hash. Resolves to the text of the invitation, and the addresses in it. */
   invite(
@@ -196,7 +196,7 @@ export interface LogOptions {
   /** Number of lines from the end. `undefined` means all. */
   readonly tail: number | undefined;
   readonly sinceMs: number | undefined;
-  /** Only lines that contain it are needed. The API drops others. */
+  /** A text filter. Applying it is optional: the API drops lines that do not contain the text. */
   readonly text?: string | undefined;
   /** Approximate number of bytes that may be read ahead of the client. Default: as few as possible. */
   readonly readAheadBytes?: number | undefined;
@@ -226,7 +226,11 @@ export interface LocalTasksPort extends LogsPort {
 
 /** Runs commands in tasks on any node, and copies their files. */
 export interface TasksPort {
-  /** Aborting `signal` ends all copies and closes the streams of commands. @throws TaskAccessError */
+  /**
+   * Opens exec and file access to a task. Aborting `signal` cancels file transfers and closes the streams of commands.
+   *
+   * @throws TaskAccessError
+   */
   access(task: Task, options: { readonly signal: AbortSignal }): Promise<TaskAccess>;
 }
 
@@ -320,7 +324,11 @@ export interface MonitoringPort {
 export interface ArtifactsPort {
   /** Returns the digests of the blobs that this manager lacks, and keeps the others for another day. */
   missing(digests: readonly string[]): Promise<readonly string[]>;
-  /** @param bases - Those that unpack `content`, if the upload is packed. */
+  /**
+   * Stores a blob.
+   *
+   * @param bases - For a delta upload, the base artifacts from which `content` is reconstructed.
+   */
   upload(
     blob: { readonly digest: string; readonly size: number },
     content: AsyncIterable<Uint8Array>,
@@ -336,9 +344,9 @@ export interface ArtifactsPort {
 
 /** The base artifacts of a delta upload. Its formats are opaque to the API, which only forwards the bytes. */
 export interface UploadBases {
-  /** Lists the pieces of their blobs, except those with these digests. */
+  /** Streams the index of the pieces (content-defined chunks) in the base blobs. Skips the blobs whose digests are in `except`. */
   index(except: readonly string[]): AsyncIterable<Uint8Array>;
-  /** The content of a packed upload. It is not checked yet. */
+  /** Reconstructs a blob from a compressed delta. Its digest is not verified yet. */
   unpack(packed: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>;
 }
 
@@ -383,7 +391,7 @@ export interface EnginePorts {
   users?(): UsersPort | undefined;
   /** Probes the network between two nodes, given by id. Resolves to JSON. Default: its request gets status 501. */
   checkPath?(from: string, to: string): Promise<readonly object[]>;
-  /** Writes a user's request to the node's log: each that the role `read` cannot make. Never has a body. Default: none. */
+  /** Writes a user's request to the node's log, without its body. Called for changes, refusals, and reads that need more than the role `read`. Default: no logging. */
   logRequest?(entry: {
     readonly user: string;
     readonly request: string;

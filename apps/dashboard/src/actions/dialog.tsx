@@ -29,7 +29,7 @@ export function ActionButton(props: {
   );
 }
 
-/** Shows what an action would change, and carries it out when the user confirms. */
+/** Shows what an action would change, and applies it when the user confirms. */
 export function ActionDialog() {
   return openAction.value === undefined ? null : <Dialog action={openAction.value} />;
 }

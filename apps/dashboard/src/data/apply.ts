@@ -83,7 +83,7 @@ function noteNode(node: NodeRow): void {
   if (before !== undefined && conditionOf(before) === condition) return;
   const words: Readonly<Record<string, string>> = { drain: "drained", pause: "paused" };
   announcement.value = `${node.name} is ${words[condition] ?? condition}`;
-  // The other conditions are events of the manager.
+  // The manager sends events for the other conditions, so only this one is added locally.
   if (condition === "impaired") report(announcement.value, "node", node.id, true);
 }
 

@@ -101,7 +101,7 @@ export function phaseOf(task: TaskRow): Phase {
 export function stateOf(task: TaskRow): string {
   const phase = phaseOf(task);
   if (phase === "crashing") return task.state === "running" ? "unstable" : "restarting";
-  // A task that is `ready` does not run yet.
+  // Show `ready` as "waiting", because such a task is not running yet.
   if (phase !== "stopping") return task.state === "ready" ? "waiting" : task.state;
   return nodes.value.get(task.nodeId)?.state === "down" ? "lost" : "stopping";
 }

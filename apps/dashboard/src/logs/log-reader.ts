@@ -24,7 +24,7 @@ export class LogReader {
   #rest = new Uint8Array();
   #lastId = 0;
 
-  /** The output of tasks with a terminal has no frames. */
+  /** @param hasFrames - False for tasks with a terminal, whose output is not multiplexed. */
   constructor(hasFrames: boolean) {
     this.#hasFrames = hasFrames;
   }
@@ -45,7 +45,7 @@ export class LogReader {
     return lines;
   }
 
-  /** 0 if the first line is not complete. */
+  /** Returns the offset after the first line, or 0 if that line is incomplete. */
   #endOfLine(bytes: Uint8Array): number {
     if (!this.#hasFrames) return bytes.indexOf(0x0a) + 1;
     if (bytes.length < HEADER_BYTES) return 0;

@@ -33,7 +33,7 @@ interface Position {
 
 /** Returns the words that can replace the last word of a line. They follow from the commands and their options. */
 export async function complete(program: Command, line: string, io: CliIo): Promise<Candidate[]> {
-  // With this character, a line that ends with a space has a last word too.
+  // Append a placeholder character, so that a line that ends with a space yields an empty last word.
   const [, ...words] = splitWords(`${line}x`);
   const last = words.pop()?.slice(0, -1) ?? "";
   const [, prefix = "", flag] = /^((--[^=]+)=)/.exec(last) ?? [];

@@ -29,8 +29,9 @@ export interface GlobalOptions {
 }
 
 /**
- * The context that a command goes to, or `undefined` for a node of this machine. Options come first, then variables, then
- * the current context. Among each, a socket or a data directory wins. @throws InvalidArgumentError
+ * Returns the context that a command connects to, or `undefined` for a local node. Options take precedence over environment variables, and those over the current context. At each level, a socket or data directory takes precedence over a context name.
+ *
+ * @throws InvalidArgumentError
  */
 export function selectContext(options: GlobalOptions, { env }: CliIo): Context | undefined {
   if ((options.socket ?? options.dataDir) !== undefined) return undefined;
@@ -40,7 +41,11 @@ export function selectContext(options: GlobalOptions, { env }: CliIo): Context |
   return findContext(currentContext(env), env);
 }
 
-/** @throws InvalidArgumentError */
+/**
+ * Returns the data directory from `--data-dir`, or the default.
+ *
+ * @throws InvalidArgumentError
+ */
 export function dataDirectory({ dataDir }: GlobalOptions, io: CliIo): string {
   // Usually the value of an unset variable. It must not mean the working directory.
   if (dataDir === "") throw new InvalidArgumentError("--data-dir is empty.");

@@ -93,7 +93,7 @@ export async function removeEach(
       await remove(name);
       io.out(`${name}\n`);
     } catch (error) {
-      // Without a node or a leader, the others would only wait for the same error.
+      // Stop if the node or the leader is unavailable: each remaining removal would only wait for the same error.
       const isOfObject = isClientError(error) && error.code === "refused" && error.status !== 503;
       if (!isOfObject) throw error;
       reasons.add(error.message);

@@ -29,7 +29,7 @@ export async function selectServices(
   return Promise.all(
     [...new Set(names)].map(async (name) => {
       const service = await client.services.inspect(name);
-      // `db` may be the start of the id of any service.
+      // Reject a match by a short id prefix: a name such as `db` could be the start of any service's id.
       if (service.Spec.Name === name || name.length >= shortId(service.ID).length) return service;
       throw new Error(`service ${name} not found`);
     }),
@@ -79,7 +79,7 @@ export async function findExecTargets(
 }
 
 async function findService(client: Client, name: string): Promise<ServiceJson | undefined> {
-  // Only the names of tasks have dots. Containers of a node's Engine must not depend on a leader.
+  // A name with a dot is a task, not a service. Also skip the lookup on a worker, so that its local containers remain reachable.
   if (name.includes(".") || !(await client.info()).Swarm.ControlAvailable) return undefined;
   const services = await client.services.list({ filters: { name } });
   const service = services.find(({ Spec }) => Spec.Name === name);

@@ -1,4 +1,4 @@
-// The options of `run` that need more than a line to read: the Engine, generic resources, and the ports for users.
+// Parsers for the more complex options of `run`: the Engine, generic resources, and the listeners for remote users.
 import { statSync } from "node:fs";
 import { isIP } from "node:net";
 import { resolve } from "node:path";
@@ -33,13 +33,17 @@ export async function engineSocket(
   );
 }
 
-/** Selects the Engine for a node, which keeps polling while there is none. @throws InvalidArgumentError */
+/**
+ * Selects a node's Docker Engine. If none is found or specified, `lateEngine` keeps polling for one.
+ *
+ * @throws InvalidArgumentError
+ */
 export async function selectNodeEngine(
   options: { readonly engine?: string; readonly takeDockerSocket: boolean },
   ownSocket: string,
   { env, signal }: CliIo,
 ): Promise<Pick<NodeOptions, "engineSocket" | "lateEngine">> {
-  // A new Engine has the usual socket for a moment, until the node takes it.
+  // Look only at the moved socket. A newly started Engine owns the default socket briefly, until the node takes it over.
   const usualSocket = options.takeDockerSocket ? MOVED_ENGINE_SOCKET : undefined;
   const search = { env, ownSocket, usualSocket };
   const found = await engineSocket(options.engine, search);

@@ -28,7 +28,7 @@ const DELETING = ["rm", "release"];
 /** An id as tables print it, or a whole one. */
 const ID = /^[\da-z]{12}(?:[\da-z]{13})?$/;
 
-/** The objects with a name or one that begins with it, and the stack of each. */
+/** Maps object names to the stacks that own them. */
 type Owners = ReadonlyMap<string, string | undefined>;
 
 const OWNERS: Readonly<Record<Section, (client: Client, name: string[]) => Promise<Owners>>> = {

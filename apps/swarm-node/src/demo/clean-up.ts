@@ -76,7 +76,7 @@ async function endNodeProcesses(dataDirectory: string): Promise<void> {
     throw new Error(`process ${pids.join(", ")} was killed but has not ended`);
 }
 
-/** The folder name of a demo is random. So a process with it as its data directory is a node of that demo. */
+/** Finds the node processes that use this data directory. A demo's folder name is random, so no other process can match. */
 async function nodeProcesses(dataDirectory: string): Promise<readonly number[]> {
   const argument = ` --data-dir=${dataDirectory} `;
   const processes = await listProcesses();

@@ -27,6 +27,8 @@ export function defaultDirectory(): string {
 }
 
 /**
+ * Creates the folder and the control socket for one run of the demo.
+ *
  * @param directory - Contains the folders of this user's runs.
  * @throws NodeError `unavailable` if other users can write to the directory, because they could replace the socket.
  */

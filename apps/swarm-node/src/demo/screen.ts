@@ -14,7 +14,11 @@ export interface DemoOutput {
 
 /** Shows the state of the demo. A terminal has a live table at the bottom; other outputs get one line per change. */
 export interface Screen {
-  /** @param hints - Lines that only a terminal shows, below the table. */
+  /**
+   * Displays a snapshot.
+   *
+   * @param hints - Lines that only a terminal shows, below the table.
+   */
   readonly show: (snapshot: SwarmSnapshot, hints?: readonly string[]) => void;
   /** Prints text once, above the table. */
   readonly print: (text: string) => void;

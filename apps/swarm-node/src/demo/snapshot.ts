@@ -79,7 +79,11 @@ export class SnapshotReader {
     return this.#managers;
   }
 
-  /** @throws The error of the last manager, if none responds. */
+  /**
+   * Reads a snapshot from the first manager that responds.
+   *
+   * @throws The last manager's error, if none responds.
+   */
   async read(): Promise<SwarmSnapshot> {
     let lastError: unknown = unavailable("all managers have stopped");
     for (const manager of this.#managers.filter(({ isRunning }) => isRunning)) {

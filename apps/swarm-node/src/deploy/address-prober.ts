@@ -54,7 +54,7 @@ export class AddressProber {
     );
     const answering = places.filter((_, at) => tried[at] === undefined);
     const obstacles = tried.filter((obstacle) => obstacle !== undefined);
-    // If no node answers, they probably have the same reason.
+    // If no node responds, the cause is probably the same for all, so report only one.
     this.#obstacles.push(...(answering.length === 0 ? obstacles.slice(0, 1) : obstacles));
     return answering;
   }
@@ -71,7 +71,7 @@ export class AddressProber {
   /** Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm, the request goes directly to a node. */
   async askRoute(route: RouteJson, places: readonly ProbeTarget[]): Promise<PageResult> {
     const visit = await this.#visits.get(route.Host);
-    // The relay would answer these itself.
+    // Skip password-protected routes and redirects: the relay would respond itself, without reaching the application.
     if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
     const url = new URL(route.URL.replace("//*.", "//waggle-check."));
     if (visit.address !== undefined) return this.#ask(visit.address, url, route);

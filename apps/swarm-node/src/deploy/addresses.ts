@@ -37,7 +37,7 @@ export interface AddressReport {
   readonly silent: readonly string[];
 }
 
-/** A result, and its line after the name of the service. */
+/** A probe result with the text that is printed after the service name. */
 type Described = Omit<AddressResult, "service"> & { readonly text: string };
 
 export const NO_TASK = "the service has no running task";

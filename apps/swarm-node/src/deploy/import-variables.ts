@@ -13,9 +13,9 @@ import {
 type Values = ReadonlyMap<string, string>;
 
 /**
- * The values to store for an imported file. If it is the project's `.env`, the services stay as they are, with and without
- * the file.
- * @throws Error if no stored value can do that.
+ * Returns the values to store for an imported file. For the project's own `.env`, they are chosen so that every service keeps its settings, whether or not the file is deleted afterwards.
+ *
+ * @throws Error if no stored values can achieve that.
  */
 export async function valuesToImport(read: Values, options: LoadOptions): Promise<Values> {
   const before = await loadIfValid(options);
@@ -35,7 +35,7 @@ export async function valuesToImport(read: Values, options: LoadOptions): Promis
       after.some((each) => !isDeepStrictEqual(each.get(path), settings.get(path))),
     );
   };
-  // Where the two readings differ, the value that a service has comes first.
+  // If interpolation and `env_file` parse a line differently, prefer the value in the service's environment.
   const values = new Map(read);
   for (const path of await changesWith(read)) {
     const [, name = ""] = path.split(".environment.");

@@ -28,7 +28,7 @@ export function renderPlan(name: string, plan: StackPlanJson, source?: RevisionS
     ...(plan.Point
       ? [`  > take the point ${plan.Point.Name} of ${plan.Point.Volumes.join(", ")}`]
       : []),
-    // While one member restarts, the others serve.
+    // Omit the outage notice for cluster members: while one restarts, the others keep serving.
     ...changes.flatMap((change) =>
       linesOf(members.includes(change.Name) ? { ...change, Outage: undefined } : change),
     ),
@@ -68,7 +68,7 @@ function linesOf({ Action, Kind, Name, Details, Restarts, Outage }: StackChangeJ
   ];
 }
 
-/** The plan's section on data: the places of the services that change, and those that start empty or have other copies. */
+/** Renders the plan's Data section. It lists the volumes and host paths of changed services, and those that are filled, start empty, or have copies on other nodes. */
 export function renderData(plan: StackPlanJson, folders: FolderPlan): string {
   const places = (plan.Data ?? []).flatMap((place) => {
     const fill = folders.fills.find(({ folder }) => folder.name === place.Name);

@@ -98,12 +98,12 @@ function renderImport({ Name, Move }: PinnedVolumeJson): string {
 }
 
 function renderService({ Name, State, Message, Reason }: StackServiceStatusJson): string {
-  // The manager acts on such a service within moments.
+  // Print nothing for a service that is next in line, because the manager acts on it within moments.
   if ((Reason ?? reasonOfEarlierServiceStatus(Message)) === "next") return "";
   return renderLine(`  ${Name}`, State === "ready" ? State : calmText(useCliTerms(Message)));
 }
 
-/** Without a reason after it, `0 of 2 tasks are running` is only the first step, and no fault. */
+/** Replaces `0 of 2 tasks are running` with a neutral word. Without an appended reason, that message is the normal first step, but reads like a failure. */
 function calmText(text: string): string {
   return text
     .replace(/^0 of \d+ (?:new )?tasks are running$/, "starting")

@@ -80,7 +80,7 @@ export async function runDeploy(
     onEvent: (event) => {
       emit(event);
       io.report?.record(event);
-      // The user sees mistakes in the project first, and no build is wasted.
+      // Check after the project is validated, so that its errors are reported first, and before a build is wasted.
       if (event.type === "translated") requireConsent(flags, io);
       if (event.type === "planned") io.out(renderOverrides(project));
     },
@@ -110,7 +110,11 @@ export async function runRollback(
   await printResult(stackIo, result, flags);
 }
 
-/** @throws InvalidArgumentError if the plan could not be confirmed. */
+/**
+ * Requires `--yes`, `--dry-run`, or a terminal in which to confirm the plan.
+ *
+ * @throws InvalidArgumentError
+ */
 export function requireConsent({ yes, dryRun }: ApplyFlags, io: CliIo): void {
   if (yes || dryRun || io.confirm !== undefined) return;
   throw new InvalidArgumentError(
@@ -127,7 +131,11 @@ function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): Apply
   return { dryRun, detach, force, confirm, env: io.env, signal: io.signal };
 }
 
-/** @throws DeployError if the swarm does not serve a port or a route of the stack. What only this machine does not reach is a warning. */
+/**
+ * Prints the outcome of a deployment, and probes the stack's addresses.
+ *
+ * @throws DeployError if the swarm does not serve one of its ports or routes. An address that is merely unreachable from this machine causes only a warning.
+ */
 async function printResult(
   io: StackIo & Reporting,
   { stack, plan, revision }: DeployResult,

@@ -27,7 +27,7 @@ import { checkFromOutside } from "./check-from-outside.ts";
 const MARK = "waggle-findings";
 const NEEDS_PASSWORD = "waggle-needs-password";
 
-/** Only root can check the files and the firewall of a node running as root. */
+/** A shell fragment that sets `$as` to a passwordless sudo prefix if the node runs as root. Only root can check that node's files and firewall. */
 const AS_OWNER =
   'as=; if [ -z "$WAGGLE_SOCKET" ] && [ -d /var/lib/waggle ] && [ "$(id -u)" -gt 0 ]; then if sudo -n true 2>/dev/null; then as="sudo -n -H";' +
   ` elif LC_ALL=C sudo -n -v 2>&1 | grep -q 'is required'; then echo ${NEEDS_PASSWORD}; fi; fi;`;
@@ -67,7 +67,11 @@ export async function checkContext(
   return findings;
 }
 
-/** @param failure - Counts only without findings: the exit code is also 1 if `doctor` has found a fault. */
+/**
+ * Parses the output of a remote `doctor`.
+ *
+ * @param failure - Reported only if there are no findings, because `doctor` also exits with 1 when it finds a fault.
+ */
 function readFindings({ address }: Ssh, output: string, failure: Error | undefined): Finding[] {
   const [, printed = ""] = output.split(new RegExp(`^${MARK}$`, "m"));
   const json = /^\[$.*^\]$/ms.exec(printed)?.[0];

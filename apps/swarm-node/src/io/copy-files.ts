@@ -111,7 +111,7 @@ export async function upload(
   });
   if (!stats.isFile() && !stats.isDirectory() && !stats.isSymbolicLink())
     throw refusal(`${source} is not a file, folder or link. Nothing was copied.`);
-  // Only a folder accepts an empty archive.
+  // Test whether the destination is a directory by uploading an empty archive, which only a directory accepts.
   const isFolder = await put(path, Readable.from([Buffer.alloc(1_024)])).then(
     () => true,
     (error: unknown) => {

@@ -36,7 +36,11 @@ export async function readText(path: string, io: Io): Promise<string> {
   }
 }
 
-/** @throws InvalidArgumentError */
+/**
+ * Reads and parses a JSON file.
+ *
+ * @throws InvalidArgumentError
+ */
 export async function readJson(path: string, io: Io): Promise<unknown> {
   const text = await readText(path, io);
   try {

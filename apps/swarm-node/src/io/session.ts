@@ -7,7 +7,7 @@ export function sessionOf(context: string, io: CliIo): Session {
   return {
     ...io,
     context,
-    // Parts of a line come from other machines.
+    // Strip control characters, because parts of the line come from other machines.
     say: (line) => io.out(`${line.replaceAll(/[^\P{Cc}\n]/gu, " ")}\n`),
     askPassword: io.confirm && ((prompt) => readKey(io, prompt)),
   };

@@ -62,7 +62,7 @@ export class DetachedNode {
       return (await isServed(socket)) || undefined;
     });
     if (isUp === true) return;
-    // The log is not rotated, so it can be larger than a string.
+    // Read only the new part of the log. It is never rotated, so the whole file may exceed the maximum string length.
     const said = await text(createReadStream(this.logFile, { start }));
     const last = said.trimEnd().split("\n").at(-1);
     throw notStarted(

@@ -7,9 +7,9 @@ import { tryProgram } from "./system.ts";
 const LASTING = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
 
 /**
- * Resolves to a path of the running Node that outlasts an update of the machine's Node. Usually that is a copy in `folder`,
- * which the users of tasks can reach too.
- * @param given - The path by which Node was started.
+ * Resolves to a Node.js executable that survives an update of the machine's Node.js. Usually that is a copy in `folder`, which the user accounts of tasks can execute too.
+ *
+ * @param given - The path by which Node.js was started.
  */
 export async function provideNode(
   folder: string,
@@ -24,7 +24,7 @@ export async function provideNode(
     // Nix deletes the libraries that a copy would need.
     if (real.startsWith("/nix/")) return given;
     await mkdir(dirname(own), { recursive: true });
-    // It may also need libraries beside it.
+    // Test the copy, because the executable may depend on libraries beside the original.
     const runs = await copyFile(real, staged).then(
       async () => (await tryProgram(staged, "--version")) !== undefined,
       () => false,

@@ -111,7 +111,7 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
       wasRemoved(own)
     )
       return true;
-    // It may not know yet that it was removed.
+    // The node may not have learned yet that it was removed from this swarm.
     const knowsMember = own.RemoteManagers?.some(({ NodeID }) => members.includes(NodeID));
     const hasLearnedOfRemoval = async () => (wasRemoved(await ask()) ? true : undefined);
     if (knowsMember && (await waitFor(NODE_WAIT, hasLearnedOfRemoval))) return true;
@@ -131,7 +131,7 @@ async function removeOldReleases(own: string): Promise<void> {
   );
   others.sort((a, b) => b.mtimeMs - a.mtimeMs);
   for (const { path } of others.slice(MACHINE_RELEASES_KEPT - 1)) {
-    // A folder with the name of a release counts as complete.
+    // Rename before deleting: a partly deleted folder with a release's name would be taken for a complete release.
     const removed = `${path}.${process.pid}`;
     await rename(path, removed);
     await rm(removed, { recursive: true });

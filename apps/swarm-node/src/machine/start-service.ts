@@ -16,7 +16,7 @@ export interface Installation {
   readonly program: readonly [string, string];
   /** Options of `run` to set. */
   readonly options: readonly string[];
-  /** Whether a node that runs with this command must start again, such as with a new Node. */
+  /** Whether to restart a running node even if its command line is unchanged, for example after a Node.js update. */
   readonly mustRestart: boolean;
   /** Whether a node answers already. */
   readonly isRunning: boolean;

@@ -19,7 +19,7 @@ export function hasSystemd(): boolean {
   return existsSync("/run/systemd/system");
 }
 
-/** How this machine waits for its own node. */
+/** The timeout and polling interval when waiting for the local node. */
 export const NODE_WAIT: WaitOptions = { timeoutMs: MACHINE_WAIT_MS, pollMs: 100 };
 
 const OWN_GROUP = "waggle";

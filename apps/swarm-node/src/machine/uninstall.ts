@@ -48,7 +48,7 @@ export async function uninstallMachine(io: CliIo): Promise<string[]> {
     ...OWN_FILES.map((name) => join(data, name)),
     join(dirname(data), `.${basename(data)}.nodes`),
     ...(isOwn ? [launcher] : []),
-    // Last, because it shows a second run that there is something left to do.
+    // Delete the installation folder last. If this run is interrupted, its presence tells the next run that work remains.
     folder,
   ];
   for (const path of paths) await rm(path, { recursive: true, force: true });

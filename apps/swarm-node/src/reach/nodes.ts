@@ -30,7 +30,11 @@ export async function resolveProbeTarget(node: NodeJson, env: Environment): Prom
   return { node, name: node.Description.Hostname ?? node.ID, address: outer ?? own };
 }
 
-/** @param isOfRoutes - Whether `machine add` opens this port. */
+/**
+ * Probes a node's TCP port. Resolves to the problem, or to `undefined` if the port accepts connections.
+ *
+ * @param isOfRoutes - Whether it is a route port, which `machine add` can open in the firewall.
+ */
 export async function tryPort(
   place: ProbeTarget,
   port: number,

@@ -44,7 +44,11 @@ export function routePortsOf(
   return (Certificate === undefined ? [HTTP] : [HTTPS, HTTP]).filter((port) => port > 0);
 }
 
-/** @param places - Some or all nodes. */
+/**
+ * Probes a route's DNS record, port and certificate.
+ *
+ * @param places - Some or all nodes.
+ */
 export async function probeRoute(
   route: RouteJson,
   places: readonly ProbeTarget[],
@@ -61,7 +65,7 @@ export async function probeRoute(
         : `this machine cannot look up the DNS record of ${route.Host} (${String(found)})`;
     const ofName =
       typeof found === "string" ? [{ check: "outside-name", message, fix } as const] : [];
-    // So the user learns of a closed port now, and not only after fixing the DNS record.
+    // Probe the ports anyway, so that the user learns of a closed port before fixing the DNS record.
     return {
       answers: false,
       obstacles: [...ofName, ...(await tryRoutePorts(route, servers.slice(0, 1)))],

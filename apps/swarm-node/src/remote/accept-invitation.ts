@@ -36,7 +36,7 @@ export async function acceptInvitation(
     throw new InvalidArgumentError("the invitation names no manager. Add one as tls://HOST:PORT.");
   const id = createHash("sha256").update(`folder ${secret}`).digest("hex").slice(0, 16);
   const pending = contexts.credentialsFolder(`.invitation-${id}`, io.env);
-  // The key is the last file.
+  // The key file is written last, so its presence means that the credentials are complete.
   if (!existsSync(join(pending, contexts.CREDENTIAL_FILES.key))) {
     const authority = await fetchAuthority(machines, fingerprint, io.signal);
     await contexts.writeCredentials(pending, { authority, ...createUserKey() });

@@ -101,7 +101,11 @@ async function lastLogLine({ options }: SystemdTarget): Promise<string> {
   );
 }
 
-/** @throws NodeError `unavailable` if the machine does not run systemd. */
+/**
+ * Returns the systemd instance for this user: the system's for root, and otherwise the user's own.
+ *
+ * @throws NodeError `unavailable` if the machine does not run systemd.
+ */
 export function findSystemd(io: CliIo): SystemdTarget {
   if (!existsSync("/run/systemd/system"))
     throw unavailable(

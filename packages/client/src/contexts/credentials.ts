@@ -23,7 +23,11 @@ export const CREDENTIAL_FILES = {
 /** The prefix of an exported context. */
 export const EXPORT_PREFIX = "WGLCTX-1-";
 
-/** @throws ContextError `unreadable` */
+/**
+ * Reads a user's credentials from a folder.
+ *
+ * @throws ContextError `unreadable`
+ */
 export function readCredentials(folder: string): Credentials {
   const read = (part: keyof Credentials): string =>
     readFileSync(join(folder, CREDENTIAL_FILES[part]), "utf8");
@@ -70,7 +74,7 @@ export function parseExport(text: string, source: string): ExportedContext {
     if (parts.every((part) => typeof part === "string"))
       return { machines: machines.map(readTlsAddress), credentials };
   } catch {
-    // The error message may quote the key.
+    // Discard the parse error, because its message may quote the key.
   }
   throw invalidArgument(
     `${source} is not a complete context. It must be the whole output of \`swarm-node context export\`, not an invitation.`,

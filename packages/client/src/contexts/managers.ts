@@ -12,7 +12,11 @@ export interface RemoteClient<M extends Machine = Machine> extends FullClient {
   machine(): M;
 }
 
-/** @param machines - At least one. */
+/**
+ * Creates a client that fails over between these machines.
+ *
+ * @param machines - At least one.
+ */
 export function createRemoteClient<M extends Machine>(
   machines: readonly M[],
   timeoutMs?: number,

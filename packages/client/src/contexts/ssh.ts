@@ -15,10 +15,10 @@ import { configurationFolder } from "./store.ts";
 import { type FailureKind, type Machine, MachineFailure, type Tunnel } from "./tunnel.ts";
 import * as limits from "./limits.ts";
 
-/** A socket's path has at most 103 bytes on macOS. ssh appends 17 characters at first, and reads `%` and spaces itself. */
+/** Matches a usable ssh ControlPath. macOS limits socket paths to 103 bytes, and ssh adds a temporary suffix of 17 characters. `%` and spaces have a special meaning to ssh. */
 const USABLE_CONTROL_PATH = /^\/[\w./+@-]{1,85}$/;
 
-/** A jump host's ssh can keep the pipes open after the command has ended. */
+/** How long to wait for the rest of ssh's error output. A jump host's ssh can keep the pipes open after the command has exited. */
 const LAST_MESSAGES_MS = 200;
 
 /** The running ssh processes, which would outlive a command that exits abruptly, as in `swarm-node events | head`. */
@@ -62,7 +62,7 @@ export class Ssh implements Machine {
 
   /** Starts a script for `sh` on the machine. Scripts are one line, because the user's shell may be csh. */
   start(script: string): Promise<SshProcess> {
-    // The login shell may have printed a part of a line. After `exec`, it prints nothing when it would end.
+    // `echo` terminates any partial line that the login shell has printed. `exec` replaces that shell, so that it prints nothing at logout.
     const command = `exec sh -c ${quote(`echo >&2; ${script}`)}`;
     return this.startWith(["-o", "ClearAllForwardings=yes"], [command]);
   }
@@ -98,7 +98,7 @@ export class Ssh implements Machine {
     const timer = setTimeout(stop, limits.SSH_COMMAND_TIMEOUT_MS);
     const stopListening = onAbort(signal, stop);
     try {
-      // If the script does not read all of it, its exit code tells why.
+      // Ignore write errors. If the script does not read all its input, its exit code explains why.
       pipeline(input, child.stdin).catch(() => undefined);
       child.stdin.on("drain", () => timer.refresh());
       let output = "";

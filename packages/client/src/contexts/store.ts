@@ -42,7 +42,7 @@ export interface SshContext {
 export interface UserContext {
   readonly name: string;
   readonly machines: readonly TlsAddress[];
-  /** Absent if they are in the context's folder. */
+  /** Absent if the credentials are stored in the context's folder. */
   readonly credentials?: Credentials;
 }
 
@@ -188,7 +188,11 @@ export function credentialsFolder(name: string, env: Environment): string {
   return join(requireFolder(env), "keys", name);
 }
 
-/** @throws ContextError `unreadable` */
+/**
+ * Returns a context's credentials, reading them from its folder if necessary.
+ *
+ * @throws ContextError `unreadable`
+ */
 export function loadCredentials({ name, credentials }: UserContext, env: Environment): Credentials {
   return credentials ?? readCredentials(credentialsFolder(name, env));
 }
@@ -215,7 +219,11 @@ export function findContext(name: string, env: Environment): Context | undefined
   throw new ContextError("not-found", `there is no context "${name}". There are: ${names}.`);
 }
 
-/** @throws ContextError */
+/**
+ * Validates a context name.
+ *
+ * @throws ContextError
+ */
 export function readContextName(name: string): string {
   if (/^[a-z\d][\w.-]{0,62}$/i.test(name) && name !== LOCAL) return name;
   throw invalidArgument(

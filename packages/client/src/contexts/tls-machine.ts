@@ -113,7 +113,7 @@ class TlsTunnel extends Tunnel {
     return [this.#socket];
   }
 
-  /** Reports have their own connection. */
+  /** Always false: the state is polled over a separate connection, which unread data cannot block. */
   protected isHeldUp(): boolean {
     return false;
   }

@@ -7,7 +7,7 @@ export interface Machine {
   readonly address: { readonly url: string };
   /** Resolves when its node has responded. `signal` ends the attempt. @throws MachineFailure */
   open(signal: AbortSignal): Promise<Tunnel>;
-  /** Whether to call `open` again, because the machine may now ask the user for a password. */
+  /** Enables interactive prompts, such as for a password. Returns true if they were off until now, so that `open` is worth retrying. */
   allowQuestions?(): boolean;
 }
 
@@ -39,7 +39,7 @@ const TICK_MS = 500;
  */
 export abstract class Tunnel extends Duplex {
   readonly machine: Machine;
-  /** The node's last report, such as `active/manager`. Empty before the first. */
+  /** The last state that the node reported, such as `active/manager`. Empty until the first report. */
   state = "";
   /** Whether it waits for the next request. */
   isIdle = false;

@@ -15,7 +15,11 @@ import {
 import { TlsMachine } from "./tls-machine.ts";
 import type { Machine } from "./tunnel.ts";
 
-/** @throws ContextError if the key of a user's context cannot be read. */
+/**
+ * Creates the SSH or TLS connectors for a context's machines.
+ *
+ * @throws ContextError if the key of a user's context cannot be read.
+ */
 export function loadMachines(
   context: Context,
   env: Environment,
@@ -76,7 +80,7 @@ export function withManagers<T>(
   });
 }
 
-/** Runs `use` with a client of these machines, then closes the client. So does the signal. */
+/** Runs `use` with a client of these machines, then closes the client. Aborting `signal` also closes it. */
 export async function withMachines<T, M extends Machine>(
   machines: readonly M[],
   signal: AbortSignal,

@@ -20,7 +20,7 @@ import { ONE_OFF_RETRY_POLICY } from "./retry-policy.ts";
 const BEFORE_START = ["new", "pending", "assigned", "accepted", "preparing", "ready"];
 const WHILE_RUNNING = ["starting", "running"];
 
-/** The job of a one-off command. This object renews it until `remove`. */
+/** The job that runs a one-off command. This object sends keep-alive renewals until `remove` is called. */
 export class OneOffJob {
   readonly #http: Connection;
   readonly #job: OneOffCreatedJson;

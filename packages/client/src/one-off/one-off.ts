@@ -21,7 +21,7 @@ export interface OneOff extends Exec {
   /** The name of its job, such as `shop_web-once-k3x91c`. */
   readonly name: string;
   /**
-   * Continues through another connection after a loss. Fails with `interrupted` if bytes were lost. The command is then
+   * Continues through another connection if the current one is lost. Fails with `interrupted` if bytes were lost. The command is then
    * removed, unless it can continue without its streams: `exitCode` shows which.
    */
   readonly output: AsyncIterable<Output>;

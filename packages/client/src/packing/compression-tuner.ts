@@ -19,7 +19,11 @@ export class CompressionTuner {
     return this.#qualities[this.#level];
   }
 
-  /** Counts a block. @param lateMs - How much longer its reader has taken than a fast link. */
+  /**
+   * Records a sent block.
+   *
+   * @param lateMs - How much longer the consumer took to accept it than a fast link would.
+   */
   count(bytes: number, lateMs: number): void {
     const sample = this.#sample;
     sample.bytes += bytes;

@@ -1,5 +1,5 @@
 // A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a position of 6 bytes.
-// It copies from that position of the bases. With the position NEW, its bytes follow.
+// It copies from that position of the bases. If the position is `NEW`, the step's bytes follow inline instead.
 import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
 import { keyOf, type PieceIndex, splitIntoPieces } from "./pieces.ts";
 
@@ -59,7 +59,7 @@ export async function* applyDelta(
   blocks: AsyncIterable<Buffer>,
   readBases: (position: number, bytesMax: number) => Promise<Uint8Array>,
 ): AsyncGenerator<Buffer> {
-  // Otherwise each small file would be a write to the disk.
+  // Buffer the output. Otherwise each small file would cause a separate disk write.
   let [output, filled] = [Buffer.allocUnsafe(OUTPUT_CHUNK_BYTES), 0];
   for await (const block of blocks) {
     for (let at = 0; at < block.length;) {

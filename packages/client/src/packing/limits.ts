@@ -21,7 +21,7 @@ export const OUTPUT_CHUNK_BYTES: number = 256 * 1024;
 /** Bytes after which a sender re-evaluates its compression level. */
 export const LINK_SAMPLE_BYTES: number = 2 * 1024 * 1024;
 
-/** Compression must bring the time for a sample down to this share of that without it. */
+/** Compression stays on only if it reduces the transfer time per byte to at most this fraction of the uncompressed time. */
 export const COMPRESSED_TIME_SHARE_MAX = 0.75;
 
 /** Bytes that a sender leaves uncompressed when compression has not helped. */

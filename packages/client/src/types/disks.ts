@@ -34,6 +34,6 @@ export interface DiskUseJson {
   readonly Name: string;
   /** Empty if it is not known. */
   readonly MountPoint: string;
-  /** `null` if the node could not count it. */
+  /** The size. `null` if the node could not measure it. */
   readonly Bytes: number | null;
 }

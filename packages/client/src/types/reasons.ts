@@ -13,7 +13,7 @@
  * | `cannot-copy-changes` | a node lacks what it needs to copy the changes of a volume |
  * | `pause-too-short` | the changed files of a volume could not be read in the allowed pause |
  * | `damaged` | a file in the copy of a volume differs from its original |
- * | `store-is-read` | a restore or an export reads that copy just now |
+ * | `store-is-read` | a restore or an export is currently reading the copy store |
  */
 export type ClientErrorReason =
   | "unknown-route"

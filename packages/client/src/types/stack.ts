@@ -32,7 +32,7 @@ export type StackDependencyJson = {
 } & Optional<{
   /** With `false`, the deployment does not wait for a service that has failed. Default: `true`. */
   Required: boolean;
-  /** Whether new tasks of that service cause new tasks of this one. */
+  /** Whether replacing the dependency's tasks also replaces the tasks of the dependent service. */
   Restart: boolean;
 }>;
 
@@ -50,8 +50,7 @@ export type DeployRequestJson = Optional<{
   /** How long a service may be without progress, in nanoseconds. Default: ten minutes. */
   Timeout: number;
   /**
-   * Replaces a revision that is being deployed, and stops running jobs of earlier revisions. Without it, such jobs end
-   * first, and a request with a spec gets status 503 until that revision has ended.
+   * Replaces a revision that is being deployed, and stops running jobs of earlier revisions. Without `Force`, those jobs finish first, and a request with a spec gets status 503 until that revision has ended.
    */
   Force: boolean;
   /** Those `NewPaths` of the plan that the nodes create as empty folders. */

@@ -35,7 +35,7 @@ export interface InvitationJson {
   readonly User: UserJson;
   /** The text for `swarm-node context add`. */
   readonly Invitation: string;
-  /** The ports for users that it names, as `host:port`. */
+  /** The manager addresses that the invitation contains, as `host:port`. */
   readonly Managers: readonly string[];
 }
 
@@ -43,6 +43,6 @@ export interface InvitationJson {
 export interface WhoAmIJson extends UserRightsJson {
   /** Empty on a node's own socket. */
   readonly Name: string;
-  /** The managers' ports for users, as `host:port`. */
+  /** The addresses at which the managers accept users' TLS connections, as `host:port`. */
   readonly Managers: readonly string[];
 }

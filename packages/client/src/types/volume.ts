@@ -65,7 +65,7 @@ export interface OtherStoreJson {
   /** `waggle-copy-ID`. Removing the volume of this name deletes the copy. */
   readonly Name: string;
   readonly Node: VolumeNodeJson;
-  /** When it is deleted. Absent if the swarm has only found it on the node, and leaves it there. */
+  /** When the copy will be deleted. Absent for a copy that the swarm merely discovered on the node, which is never deleted automatically. */
   readonly Until?: string | undefined;
 }
 
@@ -81,7 +81,7 @@ export interface VolumeHistoryEntryJson {
   readonly Node: VolumeNodeJson;
   /** The standby copy that has the point, as `waggle-copy-ID`. Absent for a whole volume. */
   readonly Store?: string | undefined;
-  /** The points of other volumes with this id show the same instant, as do those with the same `ID`. */
+  /** A snapshot id. Recovery points of different volumes show the same instant if they share either `Moment` or `ID`. */
   readonly Moment?: string | undefined;
   /** The revision of its stack that had last run on these data, if that is recorded. */
   readonly Revision?: number | undefined;
@@ -144,7 +144,7 @@ export interface PinnedVolumeJson {
   readonly Name: string;
   /** Absent if the volume was released. */
   readonly Node?: VolumeNodeJson | undefined;
-  /** When it got its node, or other data there. Absent from earlier releases. */
+  /** When the volume was pinned to its node, or its data there was last replaced. Absent from earlier releases. */
   readonly Since?: string | undefined;
   /** Names of the services that mount it. */
   readonly Services: readonly string[];

@@ -17,7 +17,11 @@ function hasAccess(caller: Caller | undefined, access: Access): boolean {
   return caller === undefined || RANKS[caller.role] >= RANKS[access];
 }
 
-/** @throws EngineApiError 403, see {@link accessDenied}. */
+/**
+ * Requires the caller to have at least this role.
+ *
+ * @throws EngineApiError 403, see {@link accessDenied}.
+ */
 export function requireAccess(caller: Caller | undefined, access: Access, what: string): void {
   if (caller !== undefined && !hasAccess(caller, access)) throw accessDenied(caller, access, what);
 }

@@ -1,5 +1,4 @@
-// The error of a task can quote its command, a variable, or the output of its health check. Messages and explanations
-// repeat such errors, always after a colon or in their details.
+// Replaces a task's error, which can quote its command, a variable or its health check output. Messages and explanations repeat these errors, always after a colon or in their details.
 import type { Explanation, Finding, RunView, StackView } from "@waggle/swarm-manager";
 import type { Deployment } from "@waggle/swarm-state";
 

@@ -40,7 +40,11 @@ export function recordRequest(exchange: Audited): void {
   tryToRecord(exchange, "request");
 }
 
-/** The leader checks that the user may enter the task, and stores the event. @throws ControlError */
+/**
+ * Authorizes exec or copy access to a task. The leader checks the user's rights and records an audit event.
+ *
+ * @throws ControlError
+ */
 export async function authorizeTaskAccess(
   { ports, caller, request }: Audited,
   name: "exec" | "copy",
@@ -68,7 +72,7 @@ export class RequestLog {
 
   answered(exchange: Audited & Pick<Exchange, "response">, reply: Reply): void {
     const status = "status" in reply ? reply.status : exchange.response.statusCode;
-    // The path of a creation does not name the object.
+    // The path of a create request does not identify the new object, so log its id.
     const { ID, Id } =
       reply.type === "json" && status === 201 ? (reply.body as { ID?: string; Id?: string }) : {};
     this.#write(exchange, { status, created: ID ?? Id });

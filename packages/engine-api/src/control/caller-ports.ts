@@ -86,7 +86,7 @@ function uploadsOnly(access: VolumeAccess, caller: Caller): VolumeAccess {
 
 type AnyMethod = (request: unknown, options?: unknown) => Promise<unknown>;
 
-/** The control API with the rights of a user. So a handler that only uses it cannot show or change too much. */
+/** Wraps the control API to enforce the caller's rights. A handler that uses only this API cannot reveal or change more than the caller may. */
 function controlFor(control: FullControlApi, caller: Caller): FullControlApi {
   const methods = control as unknown as Readonly<Record<string, AnyMethod>>;
   const api: Record<string, AnyMethod> = {};

@@ -21,7 +21,7 @@ export interface CopyImageOptions {
   readonly store: ArtifactsPort;
   /** A valid name with a digest. */
   readonly image: string;
-  /** The header `X-Registry-Auth`. */
+  /** The value of the `X-Registry-Auth` header. */
   readonly registryAuth: string;
   readonly signal: AbortSignal;
 }
@@ -38,7 +38,7 @@ export async function copyImage(copying: CopyImageOptions): Promise<ImageCopy> {
   const tag = image.replace(/.*:/, "");
   const has = async (name: string): Promise<boolean> =>
     (await queryEngine(ports, { path: `/images/${name}/json` })) !== undefined;
-  // A failed copy leaves the image with this mark.
+  // A failed copy leaves the image with the `pulled` marker tag. Without that tag, an existing image is the user's, and gets no marker.
   const isOfUser = (await has(image)) && !(await has(`${IMAGE_MARKER_REPOSITORIES.pulled}:${tag}`));
   await pull(copying);
   let mark = IMAGE_MARKER_REPOSITORIES.pulled;
@@ -64,7 +64,7 @@ async function pull(copying: CopyImageOptions): Promise<void> {
   }
 }
 
-/** Returns the digest of the manifest. */
+/** Uploads the image's blobs to the image store, and returns the manifest digest. */
 async function storeExport(copying: CopyImageOptions, { RootFS }: EngineImage): Promise<string> {
   const { store } = copying;
   const files = new Map<string, BlobReference>();
@@ -87,7 +87,7 @@ async function storeExport(copying: CopyImageOptions, { RootFS }: EngineImage): 
     (name) => files.get(links.get(name) ?? name) ?? incomplete(),
   );
   if (layers.length !== (RootFS.Layers ?? []).length) incomplete();
-  // Before release 25, the names in an export have no digests. An upload needs its digest first, so it takes a second export.
+  // Before Docker Engine 25, file names in an export contain no digests. An upload needs its digest in advance, so the first export computes the digests and a second one supplies the data.
   const missing = new Set(
     await store.missing([config ?? incomplete(), ...layers].map(({ digest }) => digest)),
   );
@@ -152,7 +152,11 @@ function incomplete(): never {
   throw new EngineApiError(500, "the Docker Engine has exported only a part of the image");
 }
 
-/** @throws EngineApiError 500 with the Engine's message. */
+/**
+ * Sends a request to the Engine.
+ *
+ * @throws EngineApiError 500 with the Engine's message, unless the status is 200.
+ */
 async function send(
   { engine, signal }: CopyImageOptions,
   method: string,

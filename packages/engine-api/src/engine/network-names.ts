@@ -11,7 +11,7 @@ import { proxyRequest } from "./proxy.ts";
 
 const ENGINE_NAME_START = `"${ENGINE_NETWORK_PREFIX}`;
 
-/** Forwards a request whose response has containers. */
+/** Forwards a request that describes containers, and translates the Engine's network names in the response to the swarm's. */
 export function proxyWithNetworkNames(exchange: Exchange): Promise<Reply> {
   const { ports, request } = exchange;
   if (networkNames(ports).size === 0) return forwardToEngine(exchange);

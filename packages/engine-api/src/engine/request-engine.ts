@@ -42,7 +42,7 @@ export function requestEngine(
 export function awaitResponse(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     sent.on("error", reject);
-    // Its reader handles errors later. Until then, one must not end the process.
+    // Whoever reads the response handles its errors later. Until then, an unhandled error must not crash the process.
     sent.on("response", (answer) => resolve(answer.on("error", () => undefined)));
   });
 }

@@ -17,7 +17,7 @@ export interface EngineEvent {
 
 /** The events of the node's Docker Engine for one client. */
 export interface EngineEvents {
-  /** Those before the request, oldest first. They are read at once, so that they can be sorted in with the swarm's. */
+  /** Events before the request, oldest first. They are read in full, so that they can be merged with the swarm's by time. */
   readonly past: readonly EngineEvent[];
   /** Later ones, in whole lines. Absent if the client wants none. */
   readonly coming?: AsyncIterable<string> | undefined;

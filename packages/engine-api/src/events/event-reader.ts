@@ -59,7 +59,7 @@ export class EventReader {
     return lines === "" ? undefined : lines;
   }
 
-  /** A notice that passes all filters. Its time is the reader's position, so a client that resumes there skips nothing. */
+  /** Returns a `gap` event, which warns of missing events and bypasses all filters. Its time is the reader's position, so a client that resumes there skips nothing. */
   gap(message: string): string {
     const timeUs = Math.max(this.#cursorUs, 0);
     return writeEvent({ timeUs, type: "swarm", action: "gap", id: "", attributes: { message } });

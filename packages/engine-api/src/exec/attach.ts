@@ -18,7 +18,7 @@ const HEADER_BYTES = 8;
 const RESIZE = 4;
 const NOTHING = new Uint8Array(0);
 
-/** Connects the client to the task of a one-off command. After a loss, the client repeats the request with its position. */
+/** Connects the client to the task of a one-off command. After a lost connection, the client repeats the request with its position. */
 export async function attachClient(exchange: Exchange, task: Task): Promise<HandledReply> {
   const { ports, upgrade, query } = exchange;
   if (upgrade === undefined)
@@ -43,7 +43,7 @@ export async function attachClient(exchange: Exchange, task: Task): Promise<Hand
     await writer.write(encodeFrame("stderr", NOTHING));
   } catch (error) {
     const { status, message } = toApiError(error);
-    // Without an error, the client connects again. It then also learns that the command was removed.
+    // For 503 and 404, send no error frame, so that the client reconnects. If the command was removed, the new request reports that.
     if (status !== 503 && status !== 404)
       await writer.write(encodeFrame("systemError", Buffer.from(message)));
   }
@@ -62,7 +62,7 @@ function readPosition(query: URLSearchParams): StreamPosition | undefined {
   return { inputBytes: count("input"), outputBytes: count("output") };
 }
 
-/** Fails if the connection ends before the input. */
+/** Decodes the client's input and resize frames. Throws if the connection closes before the end-of-input frame. */
 async function* readInput(
   chunks: AsyncIterable<Uint8Array>,
   resize: (size: TerminalSize) => Promise<void>,

@@ -11,7 +11,7 @@ export interface ExecInstance {
   /** The user that created it. */
   readonly user: string | undefined;
   state: "created" | "running" | "ended";
-  /** The latest size that the client has named. */
+  /** The latest terminal size that the client has sent. */
   size: TerminalSize | undefined;
   /** Set while the command runs on its node. */
   exec?: Exec | undefined;
@@ -23,7 +23,11 @@ export class ExecTable {
   /** Oldest first. */
   readonly #instances = new Map<string, ExecInstance>();
 
-  /** @throws EngineApiError 503 if too many commands run. */
+  /**
+   * Registers a new exec instance.
+   *
+   * @throws EngineApiError 503 if too many commands are running.
+   */
   add(task: Task, command: ExecCommand, user?: string): ExecInstance {
     if (this.#instances.size >= EXECS_MAX) this.#forgetOne();
     const id = randomBytes(32).toString("hex");

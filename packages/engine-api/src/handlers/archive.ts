@@ -26,7 +26,7 @@ async function read(exchange: Exchange, task: Task): Promise<Reply> {
   const { response } = exchange;
   const access = await open(exchange, task);
   await setStatHeader(exchange, access);
-  // `sendError` replaces it. After the first write, an error can only close the connection.
+  // An error before the first write replaces this header, see `sendError`. A later error can only close the connection.
   response.setHeader("Content-Type", "application/x-tar");
   const writer = createStreamWriter(response);
   const held: Uint8Array[] = [];

@@ -33,7 +33,7 @@ export function addArtifactHandlers(router: Router): void {
     await upload(exchange, await loadUploadBases(exchange));
     return empty(201);
   });
-  // Each user can read the digest of a running image. Only the upload of its manifest shows that a user has the image.
+  // Records who uploaded which blob. Knowing a digest proves nothing, since every user can read those of running images. Only uploading the manifest proves that a user has the image.
   const uploads = new Set<string>();
   const keyOf = ({ caller, params }: Exchange): string => `${caller?.name} ${params["digest"]}`;
   router.serve(endpoints.uploadBlob, "deploy", async (exchange) => {
@@ -106,7 +106,7 @@ async function upload(exchange: Exchange, bases?: UploadBases): Promise<void> {
   const size = query.get("size") ?? "";
   if (!/^\d{1,15}$/.test(size)) throw new EngineApiError(400, "size must be a number of bytes");
   const blob = { digest: digestOf(params["digest"]), size: Number(size) };
-  // The disk space stays reserved during the upload.
+  // An upload reserves disk space, so a stalled one must time out.
   limitIdleUpload(request, UPLOAD_IDLE_MS_MAX);
   const body = request.iterator({ destroyOnReturn: false });
   await store.upload(blob, bases?.unpack(body) ?? body, bases).finally(() => socket.setTimeout(0));

@@ -21,7 +21,7 @@ export function addEventHandlers(router: Router): void {
     const port = ports.events?.();
     if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
     if (request.wantsLocal && ports.engine?.() !== undefined) return proxyEvents(exchange);
-    // The client would wait forever.
+    // There is no event source. Fail, or the client would wait forever.
     requireControl(ports);
     throw unimplemented("this node does not record events of the swarm");
   });

@@ -13,7 +13,7 @@ import { findById, findService, findTask } from "../lookups/objects.ts";
 import type { LogsPort } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
-/** Logs of services, tasks and stacks. Docker's API has none of stacks. */
+/** Registers the log handlers for services, tasks and stacks. Stack logs are not part of Docker's API. */
 export function addLogHandlers(router: Router): void {
   router.on("GET", "/services/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);

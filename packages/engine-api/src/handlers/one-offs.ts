@@ -34,7 +34,7 @@ const createRequest = record<Request>("OneOffConfig", {
     tty: field("Tty", flag),
     size: field("ConsoleSize", consoleSize),
   },
-  // With a misspelt `Cmd`, the service's own command would run.
+  // Reject unknown fields: a misspelt `Cmd` would otherwise run the service's own command.
   isStrict: true,
 });
 

@@ -90,7 +90,7 @@ async function create(exchange: Exchange): Promise<Reply> {
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
 }
 
-/** Reads the setting of the swarm and its pins only if they matter. If that fails, the warnings stand. */
+/** Returns the warnings about a service's volumes. Reads the swarm's pinning default and the pins only if they could remove a warning. If a read fails, the warnings are kept. */
 async function warningsOfVolumes(
   control: FullControlApi,
   { spec }: Service,
@@ -104,7 +104,7 @@ async function warningsOfVolumes(
   return serviceWarnings(spec, { byDefault: cluster?.spec.pinVolumes, names }) ?? [];
 }
 
-/** The service was written, so a failure to read its warnings must not fail the request. */
+/** Fetches the warnings about a service's ports and hostname. Never rejects, because the service is already stored. */
 async function warningsOfNodes(
   control: FullControlApi,
   { id, endpoint, spec }: Service,

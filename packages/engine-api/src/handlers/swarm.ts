@@ -80,7 +80,7 @@ function dashboard({
   caller,
 }: ExchangeFor<"getDashboardLink">): ReplyFor<"getDashboardLink"> {
   requireControl(ports);
-  // No user gets the swarm token, which would outlive the user.
+  // Users get their own link. The swarm-wide dashboard token would remain valid after the user is removed.
   const link = caller ? ports.users?.()?.dashboardLink(caller) : ports.swarm.dashboardLink?.();
   if (link === undefined) throw unimplemented("this node has no dashboard");
   return json({ URL: link });

@@ -124,7 +124,7 @@ const TWO_MANAGERS_WARNING =
   "         Refer to https://docs.docker.com/engine/swarm/admin_guide/ to configure the\n" +
   "         Swarm for fault-tolerance.";
 
-/** Without a quorum, `/info` still responds, with the error instead of the counts. */
+/** Fetches the swarm-wide fields of `/info`. Never rejects, so that `/info` also responds without a quorum. */
 async function swarmFacts(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
   const api = controlOf(ports);
   if (api === undefined || !ports.swarm.status().controlAvailable) return {};

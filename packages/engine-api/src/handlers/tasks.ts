@@ -50,7 +50,7 @@ async function list({ ports, query }: Exchange): Promise<Reply> {
   return listOf(found, (task) => writeTask(task, byId));
 }
 
-/** The docker command asks only for up-to-date tasks while it waits for an update. */
+/** Converts filters to a task selection, and resolves service and node names. The docker command sends `_up-to-date` while it waits for an update. */
 async function resolveTaskSelection(
   control: FullControlApi,
   filters: Filters,

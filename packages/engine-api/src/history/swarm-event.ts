@@ -24,7 +24,7 @@ export interface SwarmEvent {
   readonly action: string;
   readonly id: string;
   readonly attributes: Readonly<Record<string, string>>;
-  /** The stack of a task. It is not sent. */
+  /** The task's stack, for access checks. It is not sent to clients. */
   readonly stack?: string | undefined;
 }
 
@@ -79,7 +79,7 @@ function attributesOf(object: SwarmObject, before?: SwarmObject): Attributes | u
     case "task":
       return ofTask(object, before as Task | undefined);
     case "service":
-      // Its client renews a one-off command every few seconds.
+      // Emit no events for updates of a one-off command: its client renews it every few seconds.
       if (before !== undefined && isOneOff(object.spec)) return undefined;
       return ofService(object, before as Service | undefined);
     case "node":
@@ -115,7 +115,7 @@ function ofService(service: Service, before: Service | undefined): Attributes {
   };
 }
 
-/** One change can end a run, skip times, and start the next run. */
+/** Returns the event attributes for a schedule. One change can end a run, skip scheduled occurrences, and start the next run. */
 function ofSchedule(schedule: Schedule | undefined, before: Schedule | undefined): Attributes {
   const attributes: Attributes = {};
   if (schedule === undefined || before === undefined) return attributes;

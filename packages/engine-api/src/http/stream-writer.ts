@@ -18,7 +18,7 @@ export function createStreamWriter(response: Writable): StreamWriter {
   response.on("close", release);
   return {
     write: async (bytes) => {
-      // All waiting writers continue at once, and the first may fill the buffer again.
+      // All waiting writers resume together, and the first may fill the buffer again.
       while (drained !== undefined) await drained.promise;
       if (response.destroyed || response.write(bytes)) return;
       drained = withResolvers();

@@ -42,7 +42,7 @@ export interface FieldTable<T> {
 interface RecordCodec<T, J = unknown> extends Codec<T, J> {
   /** Docker's name of the type. */
   readonly name: string;
-  /** What becomes of each of Docker's fields: `done`, or which values are refused and why. */
+  /** How each of Docker's fields is handled: `done` if it is supported, otherwise which values are refused and why. */
   readonly outcomes: ReadonlyMap<string, string>;
 }
 
@@ -50,7 +50,7 @@ interface RecordCodec<T, J = unknown> extends Codec<T, J> {
 export const tables: RecordCodec<unknown>[] = [];
 
 /**
- * Creates the codec of an object. Each field that Docker defines is carried out or refused. As in Go, other fields are
+ * Creates the codec of an object. Each field that Docker defines is either implemented or refused. As in Go, other fields are
  * ignored, and so is the case of names.
  */
 export function record<T extends object, J = unknown>(

@@ -16,11 +16,7 @@ export interface LogMergeOptions<T = Task> {
   readonly onFailure: (task: T, error: unknown) => void;
 }
 
-/**
- * Merges the output of many tasks by time. Of each task it holds only the lines that were read last, and reads more when
- * these are taken. A task that is slow to answer delays the others for a limited time. After it, its lines may come late.
- * All that a node has found in a search counts as the output of one task.
- */
+/** Merges the output of many tasks by time. It buffers one batch of lines per task, and reads the next when that batch is consumed. A slow task delays the others for a limited time. After that, its lines may appear out of order. A node's search results count as the output of one task. */
 export class LogMerge<T extends Pick<Task, "id"> = Task> {
   readonly #options: LogMergeOptions<T>;
   readonly #now: () => number;
@@ -28,7 +24,7 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   readonly #ready: TaskLog<T>[] = [];
   /** Logs that have not ended, and whose next lines did not arrive yet. */
   readonly #empty = new Set<TaskLog<T>>();
-  /** Lines of the backlog that are not among the last ones. `undefined` until all tasks have reported theirs. */
+  /** The number of backlog lines to skip, so that only the last `tail` remain. `undefined` until all tasks have reported their line counts. */
   #surplus: number | undefined;
   #backlogs: TaskLog<T>[] = [];
   #isClosed = false;
@@ -150,7 +146,7 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
     return waitMs;
   }
 
-  /** Nodes of earlier versions do not count their lines. Then return the last lines of each task. */
+  /** Counts the backlog lines to skip. Nodes of earlier releases report no line count. Then nothing is skipped, and `tail` applies to each task separately. */
   #countSurplus(): number {
     const { tail = Infinity } = this.#options;
     const counts = this.#backlogs.map((log) => log.backlog ?? (log.isEnded ? 0 : undefined));

@@ -41,7 +41,7 @@ export class SearchResultWriter implements LogOutput<Node> {
     const { text: wanted = "", untilMs = Infinity } = this.#search;
     const origin = source.kind === "task" ? logOriginOf(source) : line.origin;
     const text = Buffer.from(line.text.buffer, line.text.byteOffset, line.text.length).toString();
-    // A node of an earlier release sends all lines of a task.
+    // Filter again here, because a node of an earlier release sends all lines of a task.
     if (origin === undefined || line.timestampMs >= untilMs || !text.includes(wanted)) return true;
     const { service, taskId } = origin;
     const replica = origin.replica === 0 ? undefined : origin.replica;

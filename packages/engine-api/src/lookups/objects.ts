@@ -73,7 +73,7 @@ export async function findById<T>(
   }
 }
 
-/** Finds the service of the path. */
+/** Finds the service that the URL path identifies. */
 export async function findService(
   { ports, params }: Exchange,
   options?: ReadOptions,
@@ -84,13 +84,13 @@ export async function findService(
   return found ?? control.getService(await findId(control, "service", wanted));
 }
 
-/** Finds the task of the path. */
+/** Finds the task that the URL path identifies. */
 export async function findTask({ ports, params }: Exchange): Promise<Task> {
   const control = requireControl(ports);
   return control.getTask(await findId(control, "task", params["id"] ?? ""));
 }
 
-/** Finds the node of the path. */
+/** Finds the node that the URL path identifies. */
 export async function findNode(
   { ports, params }: Exchange,
   options?: ReadOptions,

@@ -32,7 +32,11 @@ export function taskHandler(handler: (exchange: Exchange, task: Task) => Promise
   };
 }
 
-/** @throws EngineApiError 501 if the node does not provide this; TaskAccessError. */
+/**
+ * Opens exec and file access to a task.
+ *
+ * @throws EngineApiError 501 if the node does not support it; TaskAccessError.
+ */
 export function accessTask(
   ports: EnginePorts,
   task: Task,
@@ -115,6 +119,6 @@ function chooseTask(tasks: readonly Task[], name: string): Task {
     .filter(({ status }) => status.state === "running" || status.state === "starting")
     .sort((a, b) => b.createdAtMs - a.createdAtMs);
   if (newest !== undefined) return newest;
-  // Not 409: `docker inspect` then goes on to look for a task.
+  // Use 404 instead of 409: only after a 404 does `docker inspect` continue and look for a task.
   throw new EngineApiError(404, `No such container: ${name}: the task is not running`);
 }

@@ -31,7 +31,7 @@ const execConfig = record<ExecCommand & { readonly detachKeys: string }>("ExecCo
     // The docker command watches for these keys itself, and then closes the connection.
     detachKeys: field("DetachKeys", text),
   },
-  // It counts only in the request that starts the command.
+  // `Detach` takes effect only in the request that starts the command.
   settled: { Detach: { values: [false, true] } },
 });
 

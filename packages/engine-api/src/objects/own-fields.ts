@@ -1,10 +1,7 @@
 // Docker's clients update a service by sending back the fields that they know. So they drop those that only Waggle has.
 import { executorFor, type PortConfig, type ServiceSpec } from "@waggle/swarm-state";
 
-/**
- * Restores what a posted spec has lost of the stored one. A port keeps its address with every client, because it would
- * otherwise open on all. Other fields are restored only for the docker command, since other clients may mean to remove them.
- */
+/** Restores the Waggle-only fields that the client dropped from a spec. A port keeps its bind address with every client, because it would otherwise listen on all addresses. Other fields are restored only for the docker command, since other clients may mean to remove them. */
 export function withOwnFields(
   posted: ServiceSpec,
   stored: ServiceSpec,

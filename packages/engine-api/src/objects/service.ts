@@ -30,7 +30,7 @@ export function writeService(
     Spec: spec,
     // Tools compare the two specs to learn whether their update changed something.
     PreviousSpec: isSpecRepeated ? spec : rollbackSpec,
-    // Not part of Docker's API, whose rollback would change nothing then.
+    // Not part of Docker's API. After an update that changed nothing, Docker's rollback is a no-op. Waggle's restores this spec.
     RollbackSpec:
       isSpecRepeated && !isDeepStrictEqual(previousSpec, service.spec) ? rollbackSpec : undefined,
     Endpoint: writeEndpoint(service, networks),

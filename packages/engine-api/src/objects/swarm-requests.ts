@@ -62,7 +62,7 @@ const initFields = record("InitRequest", {
   },
 });
 
-/** `newCluster` has only settings that differ from the defaults. */
+/** Parses the request of `docker swarm init`. Its `newCluster` contains only settings that differ from the defaults. */
 export const initRequest: Reader<SwarmInitRequest> = {
   read: (json, path) => {
     const { settings, autolock, encryptNetworks, ...fields } = initFields.read(json, path);

@@ -24,7 +24,7 @@ import {
   wrapped,
 } from "../json/values.ts";
 
-/** There are no heartbeats. A node is down after half a period, so that Docker's default of 5 s means the default here. */
+/** Converts Docker's `HeartbeatPeriod` to the time after which a node counts as down. Waggle has no such period. With this factor, Docker's default of 5 s maps to Waggle's default. */
 const DOWN_AFTER_HEARTBEATS = 0.5;
 const FIXED_TICKS = "the timeouts of Raft are fixed";
 
@@ -90,7 +90,7 @@ const swarmFields = record("SwarmSpec", {
     dispatcher: alwaysWritten("Dispatcher", dispatcherConfig),
     certificates: alwaysWritten("CAConfig", caConfig),
     taskDefaults: alwaysWritten("TaskDefaults", taskDefaults),
-    // Not in Docker's API either.
+    // This field and the next three are not part of Docker's API.
     encryptNetworks: field("EncryptNetworks", nullable(flag)),
     pinVolumes: field("PinVolumes", nullable(flag)),
     expectBackupMs: field("ExpectBackup", nullable(duration)),
@@ -151,7 +151,11 @@ function proxiesOf(
   return { trustedProxies: { subnets, ...(mode !== "off" && { proxyProtocol: mode }) } };
 }
 
-/** Returns the user's own root from the settings of a swarm. It is never shown again. @throws EngineApiError 400 */
+/**
+ * Returns the custom root certificate and key from a swarm spec, if it has them. The spec in responses never includes them.
+ *
+ * @throws EngineApiError 400
+ */
 export function readOwnRoot(json: unknown): CertificateAndKey | undefined {
   const { certificate, key } = swarmFields.read(json, "").certificates;
   if (certificate === "" && key === "") return undefined;

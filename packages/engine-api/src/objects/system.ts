@@ -68,7 +68,7 @@ export function writeVersionWithEngine(engine: EngineVersion, system: SystemInfo
 /** The response of `/info` without the swarm's part. */
 export type EngineInfo = Pick<InfoJson, "Name" | "ServerVersion"> & Partial<InfoJson>;
 
-/** For a node without a Docker Engine. */
+/** Returns the `/info` fields of a node without a Docker Engine. */
 export function writeInfo(system: SystemInfo, nowMs: number): EngineInfo {
   return {
     // As in `docker ps`, which does not list plain processes.

@@ -41,7 +41,7 @@ export function writeUsage(
   return { Services, Tasks };
 }
 
-/** A task with a health check is `starting` until it is healthy. */
+/** Whether the task's process is running. This includes `starting`, the state of a task that has not passed its health check yet. */
 export function isRunning({ status }: Task): boolean {
   return status.state === "starting" || status.state === "running";
 }

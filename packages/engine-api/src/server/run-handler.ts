@@ -5,7 +5,7 @@ import { toApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import type { DeclaredHandler } from "./router.ts";
 
-/** Runs a handler with the rights of the request's user, and records that. */
+/** Runs a handler with the caller's rights, and logs the request for auditing. */
 export async function runHandler(
   { method, path, access, handler, action = `use ${method} ${path}` }: DeclaredHandler,
   given: Exchange,

@@ -51,12 +51,11 @@ export function createListeners(
   const log = new RequestLog(ports);
   const serve = async (serving: IncomingExchange, callerOf: CallerOf): Promise<void> => {
     try {
-      // Many requests can arrive together.
+      // Many requests can arrive together, so yield to the event loop if the time slice is used up.
       await slicer.pause();
       setCommonHeaders(serving.response);
       const reply = await dispatchRequest(serving, callerOf, findHandler, log);
-      // So can many results: Raft commits the writes of all clients together. Without a pause, the reply is sent immediately, so
-      // that its time counts for the next one.
+      // Many results can also be ready together, because Raft commits writes in batches. Await only if a pause is due: sending synchronously charges this reply to the time slice before the next reply checks it.
       const pause = slicer.pause();
       if (pause !== undefined) await pause;
       await sendReply(serving, reply);
@@ -78,7 +77,7 @@ export function createListeners(
         const response = createUpgradeResponse(request, socket);
         void serve({ ports, request, response, upgrade: socket }, callerOf);
       };
-      // Over TLS, a client can have the last response before Node has taken the connection from it.
+      // Over TLS, an upgrade request can arrive before Node.js has detached the socket from the previous response. Wait for that response to close.
       const last = lastResponses.get(socket);
       if (last === undefined || last.closed) start();
       else last.once("close", start);
@@ -135,7 +134,7 @@ async function dispatchRequest(
   return runHandler(found, { ...serving, caller, params: found.params, query, version }, log);
 }
 
-/** Reads the system's facts only once, because that also counts the node's tasks. */
+/** Returns a function that sets the common response headers. It caches the system information, because reading that also counts the node's tasks. */
 function createHeaderSetter(ports: EnginePorts): (response: ServerResponse) => void {
   let info: SystemInfo | undefined;
   return (response) => {

@@ -29,7 +29,7 @@ export async function printAllLogs(
   const options = { warnings: new Set<string>(), ...given };
   if (options.follow) return followLogs(client, selection, options, io);
   const reads = selection.sources.map(({ ID }) => printLogs(client, ID, options, io));
-  // One service without logs does not hide the others.
+  // Let all reads finish before throwing, so that one failure does not hide the other services' logs.
   await Promise.allSettled(reads);
   await Promise.all(reads);
 }

@@ -170,7 +170,7 @@ function copyOn(volume: PinnedVolumeJson, nodeId: string): VolumeCopyJson | unde
   return allCopiesOf(volume).find(({ Node }) => Node.ID === nodeId);
 }
 
-/** Managers of earlier releases list no copies, and then the volume's own node counts too. */
+/** Returns all copies of a volume. Managers of earlier releases send no `Copies`, so the volume's current node is added. */
 function allCopiesOf(volume: PinnedVolumeJson): readonly VolumeCopyJson[] {
   const { Node, Copies } = volume;
   return Copies === undefined && Node !== undefined
@@ -195,7 +195,7 @@ function standbyLines({ Name, Standby }: PinnedVolumeJson): string[] {
   ];
 }
 
-/** Describes the volume's other copy stores. Those that the swarm has only discovered are not deleted. */
+/** Describes the volume's earlier standby copies. Omits copies that the swarm merely discovered on a node, because they are not deleted. */
 function earlierLines({ Name, OtherStores = [] }: PinnedVolumeJson): string[] {
   return OtherStores.filter(({ Until }) => Until !== undefined).map(
     ({ Node }) =>

@@ -133,7 +133,7 @@ function isSecretArgument(text: string): boolean {
   return text === "-" || /^\s*WGL(?:INV|CTX)-/.test(text);
 }
 
-/** `context add` for a user. Without `given`, the secret is in a variable. */
+/** Implements `context add` for an invitation or exported context. Without `given`, that secret is read from an environment variable. */
 async function addUserContext(
   name: string,
   given: string | undefined,

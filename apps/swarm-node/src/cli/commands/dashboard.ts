@@ -62,7 +62,7 @@ export function readDashboardAddress(given: string): string {
   );
 }
 
-/** `port` is the value of the option. */
+/** Builds the node's dashboard settings. `port` is the parsed value of `--dashboard-addr`. */
 export function dashboardSettings(
   port: string | undefined,
   socketPath: string,

@@ -43,7 +43,7 @@ export function addDoctorCommands(program: CliCommand, io: CliIo): void {
     .option("--engine <socket>", "Docker Engine socket, as for `run`")
     // A default would replace the format that a subcommand was given.
     .addOption(formatOption().default(undefined))
-    // Otherwise this command would take the options of its subcommands.
+    // Without positional options, `doctor` would consume the options of its subcommands.
     .enablePositionalOptions()
     .action(async (_options: unknown, command: Command) => {
       const options = command.optsWithGlobals<DoctorOptions>();

@@ -1,4 +1,4 @@
-// No message here quotes an argument that may be a value.
+// Variable values may be secret, so no message in this file quotes an argument that could be one.
 import { type Command, InvalidArgumentError } from "commander";
 import type { FullClient, VariableJson } from "@waggle/client";
 import type { CliIo } from "../../io/cli-io.ts";
@@ -135,7 +135,7 @@ async function importFile(target: Target, file: string): Promise<void> {
   io.err(renderLines(read.notices.map(formatNotice)));
   const values = await valuesToImport(read.values, options);
   if (values.size === 0) throw refusal("the input has no variables", example);
-  // Otherwise `env import .env.staging` would replace the values of production.
+  // Refuse a file that names another stack. Otherwise `env import .env.staging` would overwrite the production values.
   const named = values.get("COMPOSE_PROJECT_NAME");
   if (named && named !== stack && givenStack(command) === undefined)
     throw refusal(

@@ -95,18 +95,18 @@ function renderRuns(runs: readonly JobRunJson[], options?: TableOptions): string
   );
 }
 
-/** `2027-03-28 01:00 UTC` */
+/** Formats a time as `2027-03-28 01:00 UTC`. */
 function timeText(time: string): string {
   return `${time.slice(0, 10)} ${time.slice(11, 16)} UTC`;
 }
 
-/** After the end of a run, how long its last lines may take. The stream of a lost node would never end. */
+/** How long to wait for the remaining output after a run has ended. The log stream of a lost node would never end. */
 const LAST_LINES_WAIT_MS = 5_000;
 
 /** States of tasks that can have output. */
 const STARTED = ["running", "complete", "failed", "shutdown"];
 
-/** Prints the output of a run until it ends. Returns the exit code: that of its failed task, or 1 if there is none. */
+/** Prints the output of a run until it ends. Returns 0 if it succeeded, and otherwise the failed task's exit code, or 1 if that is unknown. */
 async function followRun(
   client: FullClient,
   name: string,

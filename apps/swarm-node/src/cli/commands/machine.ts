@@ -137,7 +137,7 @@ function nodeArchiveOption(): Option {
 
 function addHiddenCommands(group: CliCommand, io: CliIo): void {
   const answer = async (work: () => Promise<unknown>): Promise<void> => {
-    // First, because `uninstall` deletes the files of this program.
+    // Import this before the work, because `uninstall` deletes this program's files.
     const { LINE_MARK } = await import("@waggle/machines");
     io.out(`\n${LINE_MARK}result ${JSON.stringify(await work())}\n`);
   };

@@ -153,7 +153,7 @@ async function printNodes(
     io.err(`For the problems of a node, run \`swarm-node explain node ${troubled.ID}\`.\n`);
 }
 
-/** e.g. `ready (problem: disk, port)` */
+/** Formats a node's status, such as `ready (problem: disk, port)`. */
 function statusColumn({ Status: { State: state, Conditions: conditions = [] } }: NodeJson): string {
   const kinds = new Set(conditions.map(({ Kind: kind }) => kind));
   return kinds.size === 0 ? state : `${state} (problem: ${[...kinds].join(", ")})`;

@@ -135,7 +135,7 @@ async function findService(
   return { Service, Stack };
 }
 
-/** Whether a rollback has removed this job before it finished. The folder may still have the revision that failed. */
+/** Whether a rollback has removed this job before it finished. In that case the project folder is not used, because it may still contain the failed revision. */
 async function isCancelledJob(client: Client, stack: string, name: string): Promise<boolean> {
   const found = (await client.stacks.list()).find(({ Name }) => Name === stack);
   return (
@@ -144,7 +144,7 @@ async function isCancelledJob(client: Client, stack: string, name: string): Prom
   );
 }
 
-/** Resolves to the exit code. */
+/** Runs the one-off command with this process's streams, and resolves to its exit code. */
 async function runOnce(client: Client, config: OneOffConfigJson, io: CliIo): Promise<number> {
   const onProgress = ({ Status: { State, Message = "", Err } }: TaskJson): void => {
     const text = Err ?? (State === "preparing" && Message !== State ? Message : "");
@@ -173,7 +173,7 @@ async function runOnce(client: Client, config: OneOffConfigJson, io: CliIo): Pro
   }
 }
 
-/** Resolves to the error that has cut the output short, if there is one. */
+/** Connects the command to this process's streams. Resolves to the error that cut the output short, if any. */
 async function copyStreams(oneOff: OneOff, tty: boolean, signal: AbortSignal): Promise<unknown> {
   const { stdin, stdout } = process;
   const resize = (): void => void oneOff.resize(stdout.rows, stdout.columns);

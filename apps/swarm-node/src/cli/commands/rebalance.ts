@@ -38,7 +38,7 @@ async function rebalance(
   );
   if (dryRun) return;
   const moved = await moveTasks(client, preview, io);
-  // A preview is limited.
+  // A preview lists a limited number of moves, so repeat until it is complete.
   if (!preview.Complete && moved > 0 && !io.signal.aborted)
     await rebalance(client, services, options);
 }

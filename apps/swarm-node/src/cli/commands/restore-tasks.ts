@@ -5,7 +5,7 @@ import { unavailable } from "../../errors.ts";
 import type { CliIo } from "../../io/cli-io.ts";
 import { waitForVolumeTasks } from "./volume-tasks.ts";
 
-/** Waits for the tasks that have data, except those that the user keeps from running. Rejects if one cannot run. */
+/** Waits after a restore until the tasks that mount pinned volumes run. Skips services scaled to 0, and paused or drained nodes. Rejects if a task cannot run. */
 export async function untilRestoredServicesRun(
   client: {
     readonly volumes: Pick<Client["volumes"], "list">;

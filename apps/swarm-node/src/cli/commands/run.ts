@@ -234,7 +234,7 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const started = killIfStartHangs(io);
   await fitProcessToMemory();
   addNodeToPath();
-  // First, so that client commands see that a node is starting.
+  // Lock the data directory early: client commands use the lock to detect that a node is starting.
   const { socketGroup } = options;
   const isForGroup = isRoot() || socketGroup !== undefined;
   const release = await openDataDirectory(files.dataDirectory, files.socketPath, { isForGroup });

@@ -18,7 +18,7 @@ import { isSearch, printRemoved, printSearch } from "./retained-logs.ts";
 import { type LogOptions, printLogEntries } from "./log-output.ts";
 import { type LocalTasks, fallBackToLocalTasks } from "./task-table.ts";
 
-/** Who wrote a line. */
+/** The service, replica and node that a log line came from. */
 type Writer = Pick<FoundLineJson, "service" | "replica" | "node">;
 
 interface Source {
@@ -126,7 +126,7 @@ function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks):
   };
 }
 
-/** The task or its node may be gone. The line is printed anyway. */
+/** Looks up the origin of a log line. Tolerates a removed task or node, so that the line is still printed. */
 async function findWriter(
   { tasks, nodes }: Client,
   service: ServiceJson,

@@ -29,7 +29,7 @@ import { addStackConfigCommand } from "./stack-config.ts";
 import { removeStack } from "./stack-removal.ts";
 import { removeStackWithVolumes, listStackVolumes } from "./volume-tasks.ts";
 
-/** The argument that names a stack is optional. */
+/** The optional stack name argument. */
 type Name = string | undefined;
 
 /** `stack ls | ps | logs | history | rollback | rm | config` */

@@ -79,7 +79,7 @@ export function addSwarmCommands(program: CliCommand, io: CliIo): void {
       if (options.rotate)
         await client.swarm.update((spec) => spec, { [`rotate${key}Token`]: true });
       const token = (await client.swarm.inspect()).JoinTokens[key];
-      // For other roles, the node sends a text that the docker command can print.
+      // Non-administrators receive this placeholder instead of a token.
       if (token === "only-for-administrators")
         throw new Error("only administrators see the join tokens");
       const managers = ((await client.info()).Swarm.RemoteManagers ?? []).map((peer) => peer.Addr);
@@ -234,7 +234,7 @@ function restartWaitOption(): Option {
   ).argParser(readWait);
 }
 
-/** The part of a swarm's spec with these times. The API keeps those that are absent. */
+/** Converts the node timeouts to a partial swarm spec. The API leaves omitted timeouts unchanged. */
 function nodeTimeoutsSpec({ downAfter, restartWait }: NodeTimeouts): SwarmSpecJson {
   const nanoseconds = (ms: number | undefined, factor: number): number | undefined =>
     ms === undefined ? undefined : Math.round(ms) * factor * 1e6;
@@ -309,7 +309,7 @@ function readInterval(text: string): number {
   return ms;
 }
 
-/** Parses a timeout. The API treats 0 as absent. */
+/** Parses a timeout. Rejects 0, which the API would treat as unset. */
 function readWait(text: string): number {
   const ms = readDurationMs(text) ?? 0;
   if (ms < 1) throw new InvalidArgumentError("Expected a duration above 0, such as 10s or 2m.");

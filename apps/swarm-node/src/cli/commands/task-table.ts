@@ -22,7 +22,7 @@ export async function printTasks(
   io: CliIo,
 ): Promise<void> {
   const tasks = await client.tasks.list({ filters });
-  // The API omits both if they are zero. This JSON has always had them.
+  // The API omits `Slot` and `NodeID` if they are zero. Add them, because this command's JSON output has always included them.
   const complete = () => tasks.map((task) => ({ Slot: 0, NodeID: "", ...task }));
   io.out(
     options.format === "json" ? renderJson(complete()) : await renderTasks(client, tasks, options),
@@ -127,7 +127,7 @@ export function renderLocalTasks({ tasks, hostname }: LocalTasks, options: Forma
 
 /** Orders the tasks of one service. In each slot, the newest comes first. */
 export function bySlot(a: TaskJson | LocalTaskJson, b: TaskJson | LocalTaskJson): number {
-  // During an update, the old task ends after the new one has started.
+  // Sort by creation time where available. In a start-first update, the old task's last status is newer than the new task's.
   const timeOf = (task: typeof a): number =>
     Date.parse("CreatedAt" in task ? task.CreatedAt : task.Status.Timestamp);
   const newer = timeOf(b) - timeOf(a);

@@ -36,7 +36,7 @@ export async function findMemberPoints(
   point: string,
 ): Promise<MemberPoint[]> {
   const { ID, Name, Store, Time = point } = own.entry;
-  // A recovery point's id exists in only one copy store.
+  // A recovery point's id is valid in only one copy store, so find the other members' points by name or time.
   const wanted = Name ?? (Store !== undefined && ID === point ? Time : point);
   const chosen = [own];
   for (const name of await listClusterVolumes(client, own.name))

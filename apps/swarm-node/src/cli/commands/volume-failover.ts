@@ -31,7 +31,7 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     .flag("-d, --detach", DETACH)
     .clientAction(async (client, name: string, options: FailoverOptions) => {
       const store = await confirmFailover(client, { name, yes: options.yes }, io);
-      // Managers of earlier releases refuse the parameter.
+      // Omit the parameter unless it is set, because managers of earlier releases reject it.
       const allowDamage = options.allowDamage || undefined;
       await follow(
         client,

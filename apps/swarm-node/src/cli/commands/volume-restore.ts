@@ -29,7 +29,7 @@ interface RestoreOptions {
 
 /** The source of the data to restore. */
 interface Source {
-  /** Continues "gets the data of". */
+  /** A description that completes the message "VOLUME will get the data of …". */
   readonly text: string;
   /** The other volumes that are restored with it. */
   readonly others: readonly string[];

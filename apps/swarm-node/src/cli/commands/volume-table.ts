@@ -37,7 +37,7 @@ const SCRIPT_HEAD: readonly Heading[] = [
   "CHANGED",
 ];
 
-/** The table of `volume ls`. */
+/** Renders the table of `volume ls`. */
 export function renderVolumes(
   volumes: readonly PinnedVolumeJson[],
   options?: TableOptions,

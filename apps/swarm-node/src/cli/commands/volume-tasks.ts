@@ -90,7 +90,7 @@ export async function waitForVolumeTasks(
   let [steadyMs, problemMs, shown] = [0, 0, ""];
   let waiting: readonly WaitingTaskJson[] = [];
   for (let waitedMs = 0; waitedMs < WAIT_MS && problemMs < PROBLEM_MS; waitedMs += POLL_MS) {
-    // The tasks also start during an election.
+    // Tolerate failed requests for a while: the tasks start even during a leader election.
     const all = await volumes.list({ signal: io.signal }).catch((error: unknown) => {
       if ((problemMs += POLL_MS) >= PROBLEM_MS) throw error;
     });

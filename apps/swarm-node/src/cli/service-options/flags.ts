@@ -51,7 +51,11 @@ export interface Flag {
   readonly choices?: readonly string[] | undefined;
   /** The flags that must not be given with this one, in camel case. */
   readonly conflicts?: readonly string[];
-  /** @throws InvalidArgumentError */
+  /**
+   * Parses the flag's value. `isFirst` is true for its first occurrence on the command line.
+   *
+   * @throws InvalidArgumentError
+   */
   readonly read: (text: string, isFirst: boolean) => SpecChange;
 }
 

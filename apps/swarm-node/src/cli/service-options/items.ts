@@ -37,7 +37,7 @@ export const variables: ListItemRules<string> = {
   removedBy: "key",
 };
 
-/** The spec has the lines of `/etc/hosts`. */
+/** The rules for `--host`. The spec stores each entry as a line of `/etc/hosts`. */
 export const hosts: ListItemRules<string> = {
   read: (text) => {
     const [name, ip] = splitHost(text);

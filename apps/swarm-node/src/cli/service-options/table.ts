@@ -146,7 +146,7 @@ function inMode(usage: string, key: "replicas" | "maxConcurrent", help: string):
   return { usage, help, read };
 }
 
-/** `service update` has always taken the flag of `create` too. */
+/** Makes `service update` also accept the `create` form of a flag, for compatibility with earlier releases. */
 function alsoInUpdate(flags: readonly Flag[]): Flag[] {
   const help = "same as the -add form of this option";
   const more = flags.filter(({ only }) => only === "create");
@@ -184,7 +184,7 @@ function addVariablesOf(file: string): SpecChange {
 
 type Capabilities = "CapabilityAdd" | "CapabilityDrop";
 
-/** As with docker, an update first undoes the opposite flag, and `RESET` empties the list. */
+/** Creates `--cap-add` or `--cap-drop`. As with docker, an update only removes a capability from the opposite list if it is there, and `RESET` empties the list. */
 function capability(
   usage: string,
   own: Capabilities,

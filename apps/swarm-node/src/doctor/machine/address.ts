@@ -17,7 +17,7 @@ export async function checkAddress(
   return message === undefined ? [] : [reportOn("address").fault(message.replace(/\.$/, ""))];
 }
 
-/** A manager that has followed a new address may be shut out by firewalls that know only the former one. */
+/** Checks that the swarm knows this manager's current address. After an address change, firewalls that allow only the former address may block the manager. */
 export function checkAddressIsKnown({
   running,
   address,

@@ -71,7 +71,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...(await checkSwarmEncryption(subject, options.socketPath)),
     checkClock(probes),
     ...(await readOwnCertificates(subject, probes)),
-    // Last and alone, so that other checks do not slow it down.
+    // Measure the disk after the concurrent checks have finished, so that they do not slow it down.
     ...(await checkDisk(options.dataDirectory, address !== undefined && !subject.isManager)),
     engine,
     ...(engine.level === "ok" ? await checkEngineView(engineSocket, options.dataDirectory) : []),

@@ -9,7 +9,7 @@ export async function checkEngineView(
   socket: string | undefined,
   dataDirectory: string,
 ): Promise<Finding[]> {
-  // The Engine may have an empty folder of the same name.
+  // Test an entry inside the data directory, because a confined Engine may have an empty directory at the same path.
   const entries = await readdir(dataDirectory, { withFileTypes: true }).catch(() => []);
   const entry = entries.find((each) => !each.isSymbolicLink());
   if (socket === undefined || entry === undefined) return [];

@@ -49,7 +49,7 @@ export function ownComponent({ version }: SocketInfo): string | undefined {
   return version.Components?.find(({ Name: name }) => name === "Waggle")?.Version;
 }
 
-/** The port of Docker Swarm's networks, if this is the answer of an Engine in such a swarm. A node may have taken its socket. */
+/** Returns Docker Swarm's VXLAN port, if the response is from an Engine in a Docker Swarm. Ignores a response from a Waggle node, which may have taken over the Engine's socket. */
 export function dockerSwarmPortOf(answer: SocketInfo | Error): number | undefined {
   if (answer instanceof Error || ownComponent(answer) !== undefined) return undefined;
   const { LocalNodeState: state, Cluster: cluster } = answer.swarm;

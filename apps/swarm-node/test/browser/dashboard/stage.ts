@@ -37,7 +37,7 @@ interface Tools {
   readonly dialog: () => Locator;
   /** A node on the page of the tasks, or a stack on the start page. */
   readonly column: (name: string) => Locator;
-  /** Waits for the preview, and carries out the action. */
+  /** Waits for the preview, and applies the action. */
   readonly confirm: (verb: string, preview: string | RegExp) => Promise<void>;
 }
 

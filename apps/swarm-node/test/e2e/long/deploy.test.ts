@@ -79,7 +79,7 @@ describe("examples/shop, from a laptop to three hosts", { tags: ["engines", ...p
     const deploying = startDeploy();
     await expect.poll(() => deploying.errors()).toContain("shop_migrate: ");
     await killNode(leader);
-    // The database cannot go on without its node.
+    // The database cannot continue without its node.
     if (leader === withData) await restart();
     const { code, stdout, stderr } = await deploying.result;
     expect(code, stdout + stderr).toBe(0);

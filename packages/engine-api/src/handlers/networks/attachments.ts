@@ -113,7 +113,7 @@ async function undoConnect(
   const networks = fieldsOf((await inspect(exchange, container))["NetworkSettings"])["Networks"];
   const addressIn = (fields: unknown): unknown =>
     fieldsOf(fieldsOf(fields)["IPAMConfig"])["IPv4Address"];
-  // With another address, it was connected before.
+  // A different address means that the container was connected before this request, so keep that connection.
   if (addressIn(fieldsOf(networks)[engineNetwork]) !== addressIn(settings)) return;
   const answer = await proxyModifiedRequest(requireEngine(exchange.ports), exchange, {
     path: `/networks/${engineNetwork}/disconnect`,
@@ -145,7 +145,7 @@ async function disconnectContainer(exchange: Exchange): Promise<Reply> {
   return proxyResponse(answer, response);
 }
 
-/** Returns `undefined` unless the name is that of a swarm network. As in Docker, a network of this node comes first. */
+/** Prepares a container's endpoint in a swarm network. Returns `undefined` for other networks. As in Docker, a node-local network of the same name takes precedence. */
 async function prepare(
   ports: EnginePorts,
   name: string,

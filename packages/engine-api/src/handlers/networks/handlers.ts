@@ -50,7 +50,7 @@ function networksOfWorker(ports: EnginePorts): readonly Network[] {
 }
 
 /**
- * Finds the network of the path in the swarm. Returns `undefined` for a network of this node. A full id or name takes
+ * Finds the network from the URL path in the swarm. Returns `undefined` for a network of this node. A full id or name takes
  * precedence.
  * @throws EngineApiError 404, 400
  */

@@ -104,7 +104,7 @@ const deployRequest = record("DeployRequest", {
     withData: field("WithData", zeroAsAbsent(flag)),
     points: field("Points", nullable(list(text))),
   },
-  // A request whose spec is misspelt would be a rollback.
+  // Reject unknown fields: a request without `Spec` is a rollback, so a misspelling would start one.
   isStrict: true,
 });
 

@@ -30,7 +30,7 @@ export async function exportVolume(exchange: Exchange, name: string): Promise<Ha
   });
   const warning = warningOf(volume);
   if (warning !== undefined) response.setHeader("Waggle-Warning", encodeURIComponent(warning));
-  // `sendError` replaces it. After the first write, an error can only close the connection.
+  // An error before the first write replaces this header, see `sendError`. A later error can only close the connection.
   response.setHeader("Content-Type", "application/x-tar");
   const writer = createStreamWriter(response);
   for await (const data of archiveOf(volume)) await writer.write(data);
@@ -67,7 +67,7 @@ export async function exportTogether(
     if (!response.headersSent) throw withStatus(error);
     await writer.write(encodeFrame("systemError", Buffer.from(escapeControls(messageOf(error)))));
   } finally {
-    // The next export may need the disk space, but the client must not run into its deadline.
+    // Wait for the cleanup, because the next export may need the disk space. Limit the wait, so that the client does not time out.
     await Promise.race([volumeExport.cleanUp(), delay(EXPORT_CLEANUP_WAIT_MS, 0, { ref: false })]);
   }
   response.end();

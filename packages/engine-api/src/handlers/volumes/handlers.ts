@@ -194,7 +194,7 @@ async function importVolume(
     if (isRestore) await control.restoreVolume({ name, nodeId, uploadId, alone });
     else await control.moveVolume({ name, nodeId, replace, uploadId, alone });
   } catch (error) {
-    // After 500, the move may have begun.
+    // Status 500 leaves the outcome unknown. The move may have begun, and then needs the staging volume.
     if (toApiError(error).status !== 500)
       await access.discard(stagingVolumeName(uploadId), uploadId).catch(() => undefined);
     throw error;
