@@ -19,7 +19,7 @@ const BUNDLE_MEDIA_TYPE = "application/vnd.waggle.bundle.v1+json";
 
 const DEPENDENCY = /(?:^|\/)node_modules(?:\/|$)/;
 
-/** Some file systems keep times in steps of 2 s. A file that is younger may change again without a new time. */
+/** Some file systems have a timestamp granularity of 2 s. A file modified more recently may change again without a new timestamp. */
 const TIME_STEP_MS = 2_000;
 
 /** A part of a bundle. */
@@ -96,7 +96,7 @@ interface BundleEntry extends ArchiveEntry {
   readonly local?: FolderEntry;
 }
 
-/** Lists a bundle. For a mounted folder, `notices` name all that differs from it. */
+/** Lists a bundle's entries. For a mounted folder, `notices` describe how the bundle differs from the folder. */
 async function listBundle(
   { path: folder, mounted }: FolderSource,
   leaveOut: readonly string[],

@@ -78,7 +78,7 @@ export async function translate(
   project: Project,
 ): Promise<TranslatedProject> {
   const deployed = await readDeployed(deployment).catch(async (error: unknown) => {
-    // A mistake in the file shows also without a swarm.
+    // Report errors in the Compose file first, even if no swarm is reachable.
     await translateProject(project);
     throw error;
   });
@@ -93,7 +93,7 @@ export async function shipProject(
   project: TranslatedProject,
   { sources, toSpec }: Pick<Translation, "sources" | "toSpec"> = project.translation,
 ): Promise<StackSpecJson> {
-  // Also finds a node that is no manager, before anything is built.
+  // This request also fails early, before any build, if the node is not a manager.
   const running = await deployedServices(deployment.client, deployment.stack);
   const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
   const images = new ImageDetails(tasks);
@@ -117,7 +117,7 @@ export async function shipProject(
   return { ...spec, Services: spec.Services.map((service) => withImageDetails(service, images)) };
 }
 
-/** The variables from which builds get secrets. `docker` gets no other one of the project: it would obey `DOCKER_HOST`. */
+/** The variables that supply build secrets. No other project variable is passed to `docker`, because one such as `DOCKER_HOST` would change its behaviour. */
 function buildSecretVariables({ model: { services, secrets } }: Project): string[] {
   return Object.values(services)
     .flatMap(({ build }) => build?.secrets ?? [])

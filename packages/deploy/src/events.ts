@@ -40,7 +40,7 @@ export type DeployEvent =
   | { readonly type: "build-failed"; readonly source: string; readonly output: string }
   /** The upload of a layer has begun. */
   | { readonly type: "uploading"; readonly source: string; readonly bytes: number }
-  /** Upload progress of that layer, at most every 2 s. Fewer bytes than reported have crossed the network. */
+  /** Upload progress of a layer, at most every 2 s. Bytes are counted before compression and deduplication. */
   | {
       readonly type: "upload-progress";
       readonly source: string;
@@ -75,7 +75,7 @@ export type DeployEvent =
   | { readonly type: "overtaken"; readonly revision: number }
   /** The managers have stored the revision. They complete it even if this program exits. */
   | { readonly type: "submitted"; readonly revision: number }
-  /** The state or the message of a service has changed. A service that is ready all the time has no event, and restarts repeat none. */
+  /** The state or the message of a service has changed. A service that is ready all the time has no event, and a crash loop does not repeat its events. */
   | { readonly type: "service"; readonly service: StackServiceStatusJson }
   /** No service has changed for 10 s, and the managers know these problems. Each is reported once. */
   | { readonly type: "stalled"; readonly findings: readonly FindingJson[] }

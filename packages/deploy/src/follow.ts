@@ -60,7 +60,7 @@ export async function followRevision(
       `${failed}, and was not rolled back. Deploy a corrected version, or see \`swarm-node stack logs ${name}\`.`,
     );
   const { RollbackTo: restored } = rollback;
-  // If a service with data fails in a rollback, a further one gives it another image.
+  // If a service with data fails during the rollback, the managers start another rollback with a different image for it. Follow each one.
   for (let next: RevisionJson | undefined = rollback; next?.RollbackTo === restored;) {
     emit({ type: "rolling-back", revision: restored });
     for (const { Service: subject, Message: message } of next.KeptImages ?? [])

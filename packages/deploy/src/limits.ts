@@ -31,7 +31,7 @@ export const UPLOAD_TIMEOUT_MS = 3_600_000;
 /** The minimum size at which a layer is compressed and deduplicated. A link of 20 Mbit/s takes 26 ms for these, which is less than one more request. */
 export const PACK_FROM_BYTES: number = 64 * 1024;
 
-/** Bytes of an exported layer after which the manager lists its chunks. The size of an image may count compressed layers, and so hide a large change. */
+/** Bytes of an exported layer after which the manager's chunk index is prefetched. An image's reported size may count compressed layers, and so hide a large change. */
 export const LARGE_LAYER_BYTES: number = 4 * 1024 * 1024;
 
 /** The maximum number of images and bundles from which one upload reuses unchanged chunks. Managers refuse more. */
@@ -46,10 +46,10 @@ export const BUILD_OUTPUT_CHARS_MAX = 16_384;
 /** Time between two reports of the progress of a build. */
 export const BUILD_PROGRESS_INTERVAL_MS = 2_000;
 
-/** Unchanged bytes of an image from which a deployment lets the Engine push the new layers, instead of saving all. */
+/** Minimum unchanged bytes of an image for which a deployment has the Engine push only the new layers, instead of exporting all with `docker save`. */
 export const PUSH_FROM_BYTES = 8_000_000;
 
-/** Timeout for such a push. Afterwards, the deployment falls back to `docker save`. */
+/** Timeout for the Engine's push of new layers. Afterwards, the deployment falls back to `docker save`. */
 export const PUSH_TIMEOUT_MS = 60_000;
 
 /** The maximum number of digests cached between runs. The least recently used are evicted. */
@@ -58,7 +58,7 @@ export const DIGEST_CACHE_ENTRIES_MAX = 2_000;
 /** How often a deployment reads the progress. */
 export const DEPLOY_POLL_MS = 200;
 
-/** The deadline of each such read. After it, the client tries another manager. */
+/** Timeout for each progress read. After it, the client tries another manager. */
 export const DEPLOY_READ_TIMEOUT_MS = 10_000;
 
 /** Time without progress after which a deployment reports the problems that `explain` knows. */

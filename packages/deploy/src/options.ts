@@ -37,6 +37,6 @@ export interface RollbackOptions extends ApplyOptions {
   readonly revision?: number | undefined;
   /** Also restores the volumes to their latest state under that revision. `confirm` is then always called. Default: false. */
   readonly withData?: boolean | undefined;
-  /** With `withData`: the ids or names of the entries of `volume history` to use in place of that moment. */
+  /** With `withData`: the ids or names of recovery points from `volume history` to restore, instead of the latest state under that revision. */
   readonly points?: readonly string[] | undefined;
 }

@@ -13,7 +13,7 @@ import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts
  * @param project - The result of `loadProject` with the option `service`.
  * @param name - The complete name of the service, such as `shop_tools`.
  * @returns the value of `Stack` for `client.once`.
- * @throws DeployError; ComposeError if a stack cannot carry out the project; ClientError if a request fails.
+ * @throws DeployError; ComposeError if a stack cannot run the project; ClientError if a request fails.
  */
 export async function shipService(
   client: DeployClient,
@@ -24,7 +24,7 @@ export async function shipService(
   const deployment = deploymentOf(client, project.model.name, options);
   const translated = await translate(deployment, project);
   const { translation } = translated;
-  // No image and no path has such a name. So the spec shows which sources the service needs.
+  // Give each source a placeholder that no real image or path can equal. The placeholders left in the spec show which sources the service needs.
   const marks = new Map(translation.sources.map((source, at) => [source, `\0${at}`]));
   const toSpec = (references: ReadonlyMap<Source, string>): StackSpecJson =>
     withOnly(name, translation.toSpec(new Map([...marks, ...references])));

@@ -58,7 +58,7 @@ export class LocalNode {
     return this.#process !== undefined;
   }
 
-  /** Starts or restarts the process. Resolves when its API answers. @throws NodeError with the end of its log. */
+  /** Starts or restarts the process. Resolves when its API responds. @throws NodeError with the end of its log. */
   async start(): Promise<void> {
     await mkdir(this.dataDirectory, { recursive: true, mode: 0o700 });
     const log = openSync(this.logFile, "a");
@@ -104,7 +104,7 @@ export class LocalNode {
       ...this.#options.program,
       "run",
       `--data-dir=${this.dataDirectory}`,
-      // Otherwise a node of root also has a socket outside of the folder.
+      // Otherwise a node running as root also creates a socket outside the folder.
       `--socket=${this.socketPath}`,
       ...(listenAddress === "" ? [] : [`--listen-addr=${listenAddress}`]),
       `--hostname=${this.name}`,

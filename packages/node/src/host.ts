@@ -1,4 +1,4 @@
-// For programs that start or look for a node on this machine. It loads none of the code of a node.
+// Entry point for programs that start or locate a node on this machine. It does not load the node's implementation.
 export { NodeError } from "./base/errors.ts";
 export {
   DASHBOARD_HOST,

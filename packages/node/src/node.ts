@@ -24,7 +24,10 @@ export interface RunningNode {
   stop(options?: { readonly stopTasks?: boolean }): Promise<void>;
 }
 
-/** @throws NodeError if the directory or the port is in use, or the directory is damaged. Nothing is running then. */
+/**
+ * Starts a node and serves its API.
+ * @throws NodeError if the directory or the port is in use, or the directory is damaged. Nothing is running then.
+ */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { dataDirectory, logger = silentLogger, program = installedProgram() } = options;
   const { socketPath = join(dataDirectory, "docker.sock"), socketGroup } = options;

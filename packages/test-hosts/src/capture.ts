@@ -9,7 +9,7 @@ export interface Capture {
   stop(): Promise<void>;
 }
 
-/** Starts `tcpdump` on a host. Resolves when it records. */
+/** Starts `tcpdump` on a host. Resolves once it is capturing. */
 export async function startCapture(host: Host, filter: string): Promise<Capture> {
   const options = ["-i", "eth0", "-B", "16384", "-U", "--immediate-mode", "-Z", "root", "-w", "-"];
   const [file, ...args] = host.command(["tcpdump", ...options, filter]);

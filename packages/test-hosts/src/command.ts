@@ -16,7 +16,7 @@ interface Outcome {
   readonly stderr: string;
 }
 
-/** A command that ended with another status than 0, was killed, or could not be started. */
+/** A command exited with a non-zero status, was killed, or could not be started. */
 export class CommandError extends Error {
   /** Undefined if it was killed or did not start. */
   readonly exitCode: number | undefined;
@@ -50,7 +50,7 @@ export async function runCommand(
   options: CommandOptions = {},
 ): Promise<string> {
   const outcome = await execute(argv, options);
-  // Made here, not where the program ends, so that the stack shows who ran it.
+  // Created here rather than in the exit callback, so that the stack trace shows the caller.
   if (outcome.error !== null) throw new CommandError(argv, outcome);
   return outcome.stdout;
 }

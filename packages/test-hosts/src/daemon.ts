@@ -9,13 +9,13 @@ export interface DaemonOptions {
   /** What it is, for errors: "the Engine of h1". */
   readonly what: string;
   readonly argv: readonly [string, ...string[]];
-  /** Takes what the program prints. */
+  /** The file that receives its stdout and stderr. */
   readonly logFile: string;
   readonly timeoutMs: number;
   readonly isReady: () => Promise<boolean>;
 }
 
-/** A program that serves others until it is ended. It does not keep this process alive. */
+/** A background server process. It does not keep this process alive. */
 export class Daemon {
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
@@ -33,7 +33,10 @@ export class Daemon {
     child.unref();
   }
 
-  /** Resolves once the program is ready. @throws with its last messages if it ends before or takes too long. */
+  /**
+   * Starts the program, and resolves once it is ready.
+   * @throws with the end of its log if it exits first or times out.
+   */
   static async start({ what, argv, logFile, timeoutMs, isReady }: DaemonOptions): Promise<Daemon> {
     const log = await open(logFile, "a");
     const [file, ...args] = argv;
@@ -65,7 +68,7 @@ export class Daemon {
     this.#child.kill(signal);
   }
 
-  /** Resolves when the program has ended; at once if it has already. */
+  /** Sends the signal, and resolves when the program has exited. */
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
     if (!this.#isRunning) return;
     this.#child.ref();

@@ -43,7 +43,7 @@ export async function mountDisk(
   };
   return {
     fill: async () => {
-      // It fails when the disk is full, and keeps what it has taken.
+      // `fallocate` fails once the disk is full, but keeps the space that it has allocated.
       await runCommand(["fallocate", "-l", `${megabytes}M`, filler]).catch(
         async (error: unknown) => {
           if ((await statfs(path)).bavail > 0) throw error;
@@ -55,7 +55,7 @@ export async function mountDisk(
     remount: async () => {
       await fail();
       await runCommand(["umount", "--lazy", path]);
-      // Other mount namespaces may still hold the failed file system. The same file would lead to it again.
+      // Mount a copy of the image. Other mount namespaces may still hold the failed file system, and mounting the same file would reuse it.
       await runCommand(["cp", "--sparse=always", image, `${image}.copy`]);
       await rename(`${image}.copy`, image);
       await mount();

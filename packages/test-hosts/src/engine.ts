@@ -28,14 +28,14 @@ export interface EngineOptions {
 /** The Docker Engine of one host: a real `dockerd` with its own containerd, data and socket. */
 export class Engine {
   readonly #options: EngineOptions;
-  /** Of the last start; undefined if that failed or there was none. */
+  /** The daemon of the last start; undefined if that failed or there was none. */
   #daemon: Promise<Daemon | undefined> = Promise.resolve(undefined);
 
   constructor(options: EngineOptions) {
     this.#options = options;
   }
 
-  /** Resolves when the Engine answers; at once if it does already. */
+  /** Starts the Engine unless it is running, and resolves when it responds. */
   async start(): Promise<void> {
     const starting = this.#daemon.then((daemon) =>
       daemon?.isRunning === true ? daemon : this.#start(),
@@ -44,12 +44,12 @@ export class Engine {
     await starting;
   }
 
-  /** Asks the Engine to end, which stops its containers unless it was started with `--live-restore`. */
+  /** Stops the Engine gracefully. That stops its containers too, unless it was started with `--live-restore`. */
   async stop(): Promise<void> {
     await (await this.#daemon)?.end("SIGTERM");
   }
 
-  /** Ends the Engine by `SIGKILL`; its containers run on. */
+  /** Kills the Engine with `SIGKILL`. Its containers keep running. */
   async kill(): Promise<void> {
     await (await this.#daemon)?.end("SIGKILL");
   }
@@ -80,10 +80,7 @@ export class Engine {
     });
   }
 
-  /**
-   * A killed Engine leaves the files with its pid and containerd's, and the next one takes a zombie with that pid for a
-   * running process. Containerd dies with its Engine, but a moment later, and still holds its database until then.
-   */
+  /** Removes the pid files of a killed Engine and its containerd, because the next Engine would mistake a zombie with that pid for a running process. First waits for containerd, which dies a moment after its Engine and holds its database until then. */
   async #clearAfterKill(): Promise<void> {
     const { directory, host, runDirectory } = this.#options;
     const containerdFile = join(runDirectory, "containerd", "containerd.pid");
@@ -134,7 +131,7 @@ function answersPing(socketPath: string): Promise<boolean> {
   });
 }
 
-/** The pid in a file may belong to another process by now. A process that is ending has a name, but no arguments. */
+/** Whether the pid still belongs to this Engine's containerd; it may have been reused. An exiting process has a name, but no arguments. */
 async function isContainerdIn(runDirectory: string, pid: number): Promise<boolean> {
   const read = (file: string) => readFile(`/proc/${pid}/${file}`, "utf8").catch(() => "");
   const [name, args] = await Promise.all([read("comm"), read("cmdline")]);

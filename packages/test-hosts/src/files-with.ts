@@ -1,7 +1,7 @@
 import { lstat, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** Encrypted data contains a shorter text by chance. */
+/** A shorter text could occur in encrypted data by chance. */
 const TEXT_LENGTH_MIN = 5;
 
 /** Returns the files in a directory that contain the text unencrypted. A node may be running in it. */

@@ -11,7 +11,7 @@ import { findProcesses, killProcesses } from "./processes.ts";
  * hosts see the same, so any folder serves as a shared one.
  */
 export interface Host {
-  /** Also what `hostname` says on it. */
+  /** The host's name, which `hostname` also prints on it. */
   readonly name: string;
   /** IPv4 address, which only hosts of the same set reach. */
   readonly address: string;
@@ -25,14 +25,14 @@ export interface Host {
    * reach it. What still runs when the hosts are closed is killed.
    */
   command(argv: readonly string[]): [string, ...string[]];
-  /** Runs a program on this host to its end, and resolves to its output. @throws {CommandError} if it fails. */
+  /** Runs a program on this host to completion, and resolves to its output. @throws {CommandError} if it fails. */
   run(argv: readonly string[], options?: CommandOptions): Promise<string>;
   /** Runs the Docker command line against this host's Engine, and resolves to its output. */
   docker(args: readonly string[], options?: CommandOptions): Promise<string>;
 
   /** Pulls the host's network cable: packets are lost in both directions, and connections stay open. */
   cutOff(): Promise<void>;
-  /** Puts the cable back. Hosts that looked for each other meanwhile may need a second more. */
+  /** Plugs the network cable back in. Hosts that tried to reach each other meanwhile may need another second. */
   reconnect(): Promise<void>;
   /**
    * Lets the switch drop this share of the host's IP packets to those hosts. The other direction is not changed. Resolves
@@ -40,25 +40,25 @@ export interface Host {
    */
   dropPackets(to: readonly Host[], percent: number): Promise<() => Promise<void>>;
 
-  /** Starts the Engine, if it does not run; resolves when it answers. */
+  /** Starts the Engine unless it is running, and resolves when it responds. */
   startEngine(): Promise<void>;
-  /** Ends the Engine in good order, and its containers with it unless it has the flag `--live-restore`. */
+  /** Stops the Engine gracefully, and its containers too unless it has the flag `--live-restore`. */
   stopEngine(): Promise<void>;
-  /** Ends the Engine by `SIGKILL`. Its containers run on. */
+  /** Kills the Engine with `SIGKILL`. Its containers keep running. */
   killEngine(): Promise<void>;
-  /** Freezes the Engine until `thawEngine()`: it accepts connections and answers none. Its containers run on. */
+  /** Freezes the Engine until `thawEngine()`: it accepts connections but does not respond. Its containers keep running. */
   freezeEngine(): Promise<void>;
   thawEngine(): Promise<void>;
 
-  /** The pids of all that runs on the host, containers included. */
+  /** The pids of all processes on the host, including those of containers. */
   processes(): Promise<number[]>;
-  /** Bytes that all of them use, without the cache of files. @throws unless the option `memoryBytes` names the host. */
+  /**
+   * Bytes of memory that the host's processes use, excluding the page cache.
+   * @throws unless the option `memoryBytes` names the host.
+   */
   usedMemory(): Promise<number>;
 
-  /**
-   * Ends the host as a power failure does: cuts it off, then kills whatever runs on it, containers included. Its network is
-   * as at first then, and files stay. `reconnect()` and `startEngine()` bring it back.
-   */
+  /** Simulates a power failure: disconnects the host, then kills all its processes and containers. Its network is reset, and its files stay. `reconnect()` and `startEngine()` bring it back. */
   crash(): Promise<void>;
 }
 
@@ -127,7 +127,7 @@ export function createHost(parts: HostParts): Host {
     crash: async () => {
       await cutOff();
       await killProcesses(belongings, REMOVAL_TIMEOUT_MS);
-      // Its exit is reported only after its last thread, which may wait for the disk. Until then it counts as running.
+      // Wait for the Engine's exit event, which comes only after its last thread has finished any disk I/O. Until then it counts as running.
       await engine.kill();
       await resetNetwork(switchFile, namespaces);
     },

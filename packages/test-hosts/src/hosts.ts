@@ -13,7 +13,7 @@ import { claimSetDirectories, createSetDirectory, type SetDirectory } from "./se
 export interface HostsOptions {
   /** How many hosts, from 1 to 250. */
   readonly count: number;
-  /** Whether each host gets a Docker Engine at once. Without, `startEngine()` gives one to a host later. */
+  /** Whether to start a Docker Engine on each host immediately. Otherwise `startEngine()` starts one later. */
   readonly engines: boolean;
   /** One name for each host: lower-case letters, digits and dashes, up to 15. Default: `h1`, `h2`, … */
   readonly names?: readonly string[];
@@ -28,7 +28,7 @@ export interface HostsOptions {
   readonly ownFiles?: readonly string[];
   /** The memory of hosts, by their names. Engine, containers and all other programs of a host share it. Default: no limits. */
   readonly memoryBytes?: Readonly<Record<string, number>> | undefined;
-  /** Leaves the hosts when this process ends, until `removeKeptHosts()`. Default: false. */
+  /** Keeps the hosts after this process exits, until `removeKeptHosts()`. Default: false. */
   readonly keep?: boolean;
 }
 
@@ -42,10 +42,8 @@ export interface Hosts extends AsyncDisposable {
 }
 
 /**
- * Makes hosts and starts their Engines, all at the same time. Sets of hosts do not disturb each other, in this process or in
- * others. First removes what processes left behind that were killed before they could close theirs.
- *
- * @throws if this machine cannot run such hosts, or one does not start. Then nothing is left.
+ * Creates hosts and starts their Engines concurrently. Sets of hosts are isolated from each other, also across processes. First removes the hosts that killed processes left behind.
+ * @throws if this machine cannot run such hosts, or one does not start. Nothing is left behind then.
  */
 export async function createHosts(options: HostsOptions): Promise<Hosts> {
   const names = checkNames(options);
@@ -64,7 +62,7 @@ export async function createHosts(options: HostsOptions): Promise<Hosts> {
   }
 }
 
-/** Removes all sets that were made with `keep`, of whichever process. Resolves to their number. */
+/** Removes all sets that any process created with `keep`. Resolves to their number. */
 export async function removeKeptHosts(): Promise<number> {
   const kept = await claimSetDirectories("kept");
   await Promise.all(kept.map(removeSet));
@@ -103,7 +101,7 @@ async function createAll(
   });
   await Promise.all(parts.map(({ root }) => mkdir(join(root, "files"), { recursive: true })));
   await Promise.all(parts.map(({ root }) => provideBuildx(dockerConfigOf(root))));
-  // Before the network: a mount namespace would keep a copy of its mounts, and with it the network of a crashed host.
+  // Create mount namespaces before network namespaces. Otherwise they would inherit the network namespaces' bind mounts, and keep a crashed host's network alive.
   const mounts: (string | undefined)[] = [];
   for (const { namespaces, root } of parts)
     mounts.push(ownFiles.includes(namespaces.name) ? await createOwnFiles(root) : undefined);
@@ -111,7 +109,7 @@ async function createAll(
     switchFile,
     parts.map(({ namespaces }) => namespaces),
   );
-  // Another process may remove the hosts, and be in another group.
+  // Record the memory control group's path, because the process that removes the hosts may be in another control group.
   await writeFile(join(path, MEMORY_GROUP_FILE), memoryGroupOf(controlGroup));
   return Promise.all(
     parts.map(async (part, index) => {

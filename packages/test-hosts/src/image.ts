@@ -18,7 +18,7 @@ export interface ImageConfig {
   readonly ExposedPorts?: Readonly<Record<string, object>>;
   readonly Healthcheck?: {
     readonly Test: readonly string[];
-    /** These in nanoseconds. */
+    /** `Interval`, `Timeout` and `StartPeriod` are in nanoseconds. */
     readonly Interval?: number;
     readonly Timeout?: number;
     readonly StartPeriod?: number;
@@ -48,8 +48,7 @@ export interface TestImageOptions {
 }
 
 /**
- * Loads an image of busybox onto hosts with Engines and resolves to its id, which is the same on all hosts and in all
- * runs. It has every program of busybox (`sh`, `httpd`, `wget`, `nc`, …), the users `root`, `app` (1000) and `nobody`, and
+ * Loads an image of busybox onto hosts with Engines and resolves to its id, which is the same in all runs, and on all hosts with the same kind of image store. It has every program of busybox (`sh`, `httpd`, `wget`, `nc`, …), the users `root`, `app` (1000) and `nobody`, and
  * the empty folder `/www`. Nothing is pulled: busybox is the machine's (Debian: busybox-static).
  */
 export async function loadTestImage(

@@ -1,4 +1,4 @@
-/** Hosts of one set: each has an address in one /24. More are refused before anything is made. */
+/** Maximum hosts in one set, since each needs an address in one /24. A larger count is rejected before anything is created. */
 export const HOSTS_MAX = 250;
 
 /**
@@ -7,13 +7,13 @@ export const HOSTS_MAX = 250;
  */
 export const HOSTS_WITH_ARP_MAX = 16;
 
-/** Time for a command on a host, unless told otherwise. Then it is killed, and its promise rejects. */
+/** Default timeout of a command on a host. After it, the command is killed and its promise rejects. */
 export const COMMAND_TIMEOUT_MS = 30_000;
 
 /** Bytes that a command may print on one stream. Beyond them it is killed, and its promise rejects. */
 export const COMMAND_OUTPUT_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Time for an Engine to answer after its start: it takes one second alone, and more on a machine with other work. */
+/** Timeout for an Engine to respond after its start, which takes one second on an idle machine. */
 export const ENGINE_START_TIMEOUT_MS = 60_000;
 
 /** Time for a registry to listen after its start, which takes a tenth of a second. */

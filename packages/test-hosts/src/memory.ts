@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 
 const ROOT = "/sys/fs/cgroup";
 
-/** With control groups of version 1, each resource has a tree of its own. */
+/** Whether the machine uses cgroup v1, in which each controller has its own hierarchy. */
 export function hasVersion1(): boolean {
   return existsSync(join(ROOT, "memory/memory.stat"));
 }
@@ -31,7 +31,7 @@ export async function limitMemory(group: string, bytes: number): Promise<string>
   return join(entered, "cgroup.procs");
 }
 
-/** The memory of a group that the kernel cannot take back: that of processes, and files in memory. */
+/** Reads a control group's unreclaimable memory: anonymous pages and shared memory. */
 export async function usedMemoryOf(group: string): Promise<number> {
   const text = await readFile(join(group, "memory.stat"), "utf8");
   const fields = hasVersion1() ? /^total_(?:rss|shmem) (\d+)/gm : /^(?:anon|shmem) (\d+)/gm;

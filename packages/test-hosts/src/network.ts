@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { runCommand } from "./command.ts";
 import { HOSTS_WITH_ARP_MAX } from "./limits.ts";
 
-/** First three numbers of every address. Sets of hosts do not see each other or the machine, so all use the same. */
+/** The first three octets of every host address. Sets of hosts are isolated from each other and from the machine, so all use the same subnet. */
 export const SUBNET = "10.88.0";
 
 /** A host as its network knows it. */
@@ -25,7 +25,7 @@ export function addressOf(index: number): string {
   return `${SUBNET}.${index + 1}`;
 }
 
-/** Argv that runs a program on a host. It replaces `nsenter`, so pid and signals are the program's own. */
+/** Argv that runs a program on a host. `nsenter` execs the program, so pid and signals are the program's own. */
 export function enter(
   { net, uts, mounts, memory }: Pick<HostNamespaces, "net" | "uts" | "mounts" | "memory">,
   argv: readonly string[],
@@ -37,7 +37,7 @@ export function enter(
 }
 
 /**
- * Makes the hosts' namespaces and the switch that joins them: a bridge in a namespace of its own. The machine's own
+ * Creates the hosts' namespaces and the switch that joins them: a bridge in a namespace of its own. The machine's own
  * network gets no interface, address or firewall rule, and its firewall does not see the hosts' packets.
  */
 export async function createNetwork(
@@ -77,7 +77,7 @@ export async function resetNetwork(switchFile: string, host: HostNamespaces): Pr
   await setUp(host);
 }
 
-/** Puts a cable between the switch and a host. The host's end has an address of its own, which outlives the cable. */
+/** The `ip` commands that connect a host to the switch with a veth pair. The host's end has a fixed MAC address, which stays the same when the pair is recreated. */
 function cable({ port, net, address }: HostNamespaces): string[] {
   const card = `name eth0 address ${macOf(address)}`;
   return [
@@ -108,7 +108,7 @@ interface Loss {
   readonly percent: number;
 }
 
-/** Each loss has its own table in the switch. So losses can overlap, and the hosts' firewalls do not see them. */
+/** Drops a share of packets in the switch, and resolves to a function that ends the loss. Each call has its own nftables table, so losses can overlap and the hosts' firewalls do not see them. */
 export async function dropPackets(
   switchFile: string,
   { from, to, percent }: Loss,
@@ -127,7 +127,7 @@ export async function dropPackets(
   return () => nft(`delete ${table}`);
 }
 
-/** Commands of `ip` in the network namespace that a file holds. */
+/** Runs `ip` commands in the network namespace that is bound to the file `net`. */
 async function configure(net: string, lines: readonly string[]): Promise<void> {
   await runCommand(["nsenter", `--net=${net}`, "ip", "-batch", "-"], {
     input: `${lines.join("\n")}\n`,

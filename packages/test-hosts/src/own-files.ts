@@ -17,7 +17,7 @@ chmod 700 "$1/files/waggle"
 mount --bind "$1/files/waggle" /var/lib/waggle
 `;
 
-/** Makes the mount namespace of a host with own system folders. Resolves to the file that holds it. */
+/** Creates the mount namespace of a host with private system folders. Resolves to the file that it is bound to. */
 export async function createOwnFiles(root: string): Promise<string> {
   const holder = join(root, "mounts");
   const file = join(holder, "mnt");

@@ -19,7 +19,7 @@ export interface PebbleOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** An ACME authority for tests, with a DNS server that knows only the names that a test gives it. */
+/** An ACME certificate authority for tests, with a DNS server that knows only the names that a test gives it. */
 export interface Pebble extends AsyncDisposable {
   readonly directoryUrl: string;
   /** The file with the root of its own HTTPS server, for `--ca-file`. */

@@ -12,9 +12,9 @@ const NAMED_NAMESPACES = "/var/run/netns";
 const GONE: readonly string[] = ["ENOENT", "ESRCH"];
 
 interface ProcessStatus {
-  /** Clock ticks from the boot of the machine to the start of the process: tells it from a later one with its pid. */
+  /** The start time in clock ticks since boot, which distinguishes the process from a later one with the same pid. */
   readonly startTicks: number;
-  /** Ended, but its parent has not asked for its exit status. */
+  /** Whether it has exited, but has not been reaped by its parent. */
   readonly isZombie: boolean;
 }
 
@@ -27,7 +27,7 @@ export async function readProcess(pid: number): Promise<ProcessStatus | undefine
   return { startTicks: Number(fields[19]), isZombie: fields[0] === "Z" || fields[0] === "X" };
 }
 
-/** Undefined if the reading fails with one of these codes. Others say nothing about a process, which may live on. */
+/** Resolves to undefined if `reading` fails with one of these codes. Other errors are rethrown, because they do not show that the process is gone. */
 async function unless<T>(codes: readonly string[], reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;
@@ -66,7 +66,7 @@ export async function findProcesses(belongings: Belongings): Promise<number[]> {
   return pids.filter((_, index) => members[index]);
 }
 
-/** The same for all files that stand for one namespace. */
+/** Returns a namespace's identity (device and inode), which is the same for all files that refer to it. */
 async function identify(file: string): Promise<string | undefined> {
   // Some processes of the system let nobody look at their namespaces. None of them runs on a host.
   const found = await unless([...GONE, "EACCES"], stat(file));
@@ -74,7 +74,7 @@ async function identify(file: string): Promise<string | undefined> {
 }
 
 /**
- * Sends `SIGKILL` to all of them, and to those that they start meanwhile, until none is left. Then removes their named
+ * Sends `SIGKILL` to all processes of the hosts, and to those that they start meanwhile, until none is left. Then removes their named
  * network namespaces, as a reboot does.
  */
 export async function killProcesses(belongings: Belongings, timeoutMs: number): Promise<void> {
@@ -111,7 +111,10 @@ async function namedNamespacesOf(pids: readonly number[]): Promise<string[]> {
   return names.filter((_, index) => named[index] !== undefined && used.includes(named[index]));
 }
 
-/** Asks until `isDone` resolves to true. @throws when the time is over. */
+/**
+ * Polls until `isDone` resolves to true.
+ * @throws after the timeout.
+ */
 export async function poll(
   what: string,
   timeoutMs: number,

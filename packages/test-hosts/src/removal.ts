@@ -9,10 +9,7 @@ import type { SetDirectory } from "./set-directory.ts";
 /** The file in the folder of a set that names the control group with the memory limits of its hosts. */
 export const MEMORY_GROUP_FILE = ".memory-group";
 
-/**
- * Removes a set of hosts, whole or half made, whether its Engines run or not: processes, mounts, control groups, files.
- * The network goes with the last process and mount that hold it. Can be done again after a failure.
- */
+/** Removes a set of hosts, even a partly created one: processes, mounts, control groups and files. The network disappears with the last process and mount that reference it. Can be retried after a failure. */
 export async function removeSet({ path, controlGroup }: SetDirectory): Promise<void> {
   const hosts = (await namesIn(path)).map((name) => join(path, name));
   const namespaces = [
@@ -30,7 +27,7 @@ export async function removeSet({ path, controlGroup }: SetDirectory): Promise<v
   await rm(path, { recursive: true, force: true });
 }
 
-/** The supervisors of containers have their sockets in a folder of the machine, and killed ones leave them there. */
+/** Removes the sockets that killed containerd shims leave in a machine-wide folder. */
 async function removeShimSockets(host: string): Promise<void> {
   const containers = join(host, "run/containerd/daemon/io.containerd.runtime.v2.task/moby");
   for (const id of await namesIn(containers)) {
@@ -41,7 +38,7 @@ async function removeShimSockets(host: string): Promise<void> {
   }
 }
 
-/** None if there is no such folder. */
+/** Lists a folder. Empty if it does not exist. */
 async function namesIn(folder: string): Promise<string[]> {
   try {
     return await readdir(folder);
@@ -52,11 +49,14 @@ async function namesIn(folder: string): Promise<string[]> {
   }
 }
 
-/** @throws if a mount stays: it may show files of others, which removing the folder would delete. */
+/**
+ * Unmounts everything below `path`.
+ * @throws if a mount remains, because removing the folder would then delete the mounted files.
+ */
 async function unmountBelow(path: string): Promise<void> {
   const mounts = await mountsBelow(path);
   if (mounts.length === 0) return;
-  // Lazily: a program elsewhere that looks into one does not hold it.
+  // A lazy unmount succeeds even if another program is using the mount.
   await runCommand(["umount", "--lazy", ...mounts.reverse()]).catch(() => undefined);
   const left = await mountsBelow(path);
   if (left.length > 0) {
@@ -94,7 +94,7 @@ async function removeControlGroups(name: string, memoryGroup: string): Promise<v
   if (memoryGroup.endsWith(`/${name}`)) groups.add(memoryGroup);
   await Promise.all(
     [...groups].map((group) =>
-      // Busy until the kernel is through with the processes that were killed.
+      // The group is busy until the killed processes have fully exited.
       poll(`the control group ${name} to be empty`, REMOVAL_TIMEOUT_MS, () =>
         removeControlGroup(group),
       ),

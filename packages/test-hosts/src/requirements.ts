@@ -48,13 +48,13 @@ function missingPrograms({ engines, registry = false, programs }: HostsNeeds): s
   const absent = Object.entries(needed).filter(([program]) => findProgram(program) === undefined);
   if (absent.length === 0) return undefined;
   const packages = new Set(absent.map(([, name]) => name));
-  // Brings the command line with it, where that is not a package of its own.
+  // `docker.io` also installs the Docker CLI, which is not a separate package on every release.
   if (packages.has("docker.io")) packages.delete("docker-cli");
   const names = absent.map(([program]) => program).join(", ");
   return `test hosts need ${names}: apt-get install ${[...packages].join(" ")}`;
 }
 
-/** Makes each kind of device once, in a network namespace that is gone at once. */
+/** Why the kernel cannot run test hosts; undefined if it can. Creates each kind of device in a temporary network namespace. */
 export function missingInKernel(): string | undefined {
   const input = DEVICES.map(([, line]) => `${line}\n`).join("");
   const probe = spawnSync("unshare", ["--net", "ip", "-batch", "-"], { input, encoding: "utf8" });

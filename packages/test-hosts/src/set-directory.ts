@@ -4,10 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readProcess } from "./processes.ts";
 
-/**
- * Whoever changes how the names below are made changes this too. Versions side by side, in several checkouts, would else
- * take each other's hosts for abandoned.
- */
+/** Change this prefix whenever the naming scheme below changes. Otherwise checkouts of different versions would treat each other's hosts as abandoned. */
 const PREFIX = "test-hosts";
 const KEPT = "kept";
 
@@ -80,7 +77,7 @@ async function isOwnerAlive(owner: string): Promise<boolean> {
   return status?.isZombie === false && nameOf(pid, status.startTicks) === owner;
 }
 
-/** False if it is another user's, who could name processes of ours in it, or if another process was faster. */
+/** Claims a folder by renaming it. Returns false if another process was faster, or if it belongs to another user, who could use it to get our processes killed. */
 async function claim(from: string, to: string): Promise<boolean> {
   try {
     if ((await stat(from)).uid !== process.getuid?.()) return false;

@@ -69,7 +69,7 @@ export async function* streamArchive(entries: readonly ArchiveEntry[]): AsyncGen
     archive.finalize();
   };
   fill().catch((error: unknown) => archive.destroy(error as Error));
-  // Otherwise each header would be a write to the network.
+  // Coalesce small parts. Otherwise each tar header would be a separate network write.
   const parts: Uint8Array[] = [];
   let bytes = 0;
   for await (const part of archive as AsyncIterable<Uint8Array>) {

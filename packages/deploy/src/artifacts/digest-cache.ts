@@ -19,7 +19,7 @@ export async function openDigestCache(env: Environment): Promise<DigestCache> {
   const file = folder && join(folder, "waggle", "digests.json");
   const entries = await read(file).catch(() => new Map<string, BlobReference>());
   const set = (key: string, { digest, size }: BlobReference): void => {
-    // The latest comes last.
+    // Re-insert the key, so that the map stays in least-recently-used order.
     entries.delete(key);
     entries.set(key, { digest, size });
   };

@@ -14,8 +14,8 @@ export interface LayerPacker {
 }
 
 /**
- * Asks the manager for the pieces of these images or bundles. `undefined` if it refuses, as earlier releases do.
- * @param except - Layers whose pieces are not needed, because the upload has them whole.
+ * Fetches the manager's chunk index of these images or bundles, and creates a packer that uses it. Returns `undefined` if the manager refuses, as earlier releases do.
+ * @param except - Layers to leave out of the index, because the new artifact contains them unchanged.
  */
 export async function openPacker(
   { client, signal }: ShipContext,

@@ -1,6 +1,6 @@
 import { UPLOAD_PROGRESS_MS } from "../limits.ts";
 
-/** Passes `content` on, and reports now and then how many of its bytes were taken. */
+/** Yields `content` unchanged, and periodically reports how many bytes were consumed. */
 export async function* withProgress(
   content: AsyncIterable<Uint8Array>,
   report: (bytes: number) => void,

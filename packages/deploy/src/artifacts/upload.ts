@@ -53,7 +53,7 @@ export class ArtifactUpload {
     this.#subject = subject;
   }
 
-  /** Lets the manager prepare for layers of this size, while the caller gets them. */
+  /** Prefetches the manager's chunk index, if layers of this size will need it, while the caller exports them. */
   expect(bytes: number): void {
     // `sendLayer` reports a failure.
     this.#packerFor(bytes)?.catch(() => undefined);

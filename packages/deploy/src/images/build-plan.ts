@@ -3,7 +3,7 @@ import type { Build } from "@waggle/compose";
 /** One image to build. */
 export interface BuildPlan {
   readonly build: Build;
-  /** The image tags. The first is unique to this source. */
+  /** The image tags. The first is derived from the name of the build's service, so no other build has it. */
   readonly tags: readonly [string, ...string[]];
   /** The target platform. Undefined means the Engine's own. */
   readonly platform: string | undefined;

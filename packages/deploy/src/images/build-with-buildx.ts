@@ -44,7 +44,7 @@ export function buildxArguments(
     platform,
     file: dockerfileOf(build),
     target: build.target,
-    // All users of the machine see the arguments. Given only a name, buildx takes the value from its environment.
+    // Command-line arguments are visible to all users of the machine. So pass only the name where buildx can read the value from its environment.
     "build-arg": Object.entries(argumentsOf(build)).map(([name, value]) =>
       env[name] === value ? name : `${name}=${value}`,
     ),

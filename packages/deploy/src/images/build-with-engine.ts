@@ -66,7 +66,7 @@ export async function buildWithEngine(
     "content-type": "application/x-tar",
     "x-registry-config": loginsHeader(accounts),
   };
-  // The Engine of a manager is behind the user's uplink. Engines recognise gzip by the content.
+  // Compress the context for a manager's Engine, because it crosses the user's uplink. Engines detect gzip by content.
   const isRemoteEngine = content !== undefined && engine.host === undefined;
   const sent = isRemoteEngine ? pipeline(content, createGzip(), () => undefined) : content;
   const options = { headers, content: sent, signal, timeoutMs: ENGINE_WORK_TIMEOUT_MS };
@@ -128,7 +128,7 @@ async function tagForCleanup(
   for (const id of ids) if (id !== undefined) await name(id).catch(() => undefined);
 }
 
-/** The images that the Dockerfile names. That of a remote context is unknown. */
+/** Reads the images that the Dockerfile references. Returns none for a remote context, whose Dockerfile is not available. */
 export async function readDockerfileImages(build: Build): Promise<string[]> {
   if (isRemote(build.context)) return [];
   return imagesOf((await readDockerfile(build)).dockerfile, argumentsOf(build), build.target);

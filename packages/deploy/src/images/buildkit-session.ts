@@ -36,7 +36,7 @@ export async function withSession<T>(
   const answers = new PassThrough();
   let begin = (): void => undefined;
   const begun = new Promise<void>((resolve) => (begin = resolve));
-  // The client reads the input when the Engine has accepted the session.
+  // The client starts reading this input only once the Engine has accepted the session, so the first read signals that.
   async function* input(): AsyncGenerator<Buffer> {
     begin();
     yield* answers;

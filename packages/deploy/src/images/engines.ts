@@ -67,7 +67,7 @@ async function engineAt(api: DeployClient, mayShareLoopback = false): Promise<En
     .catch(() => undefined);
   const { Os, Arch, Platform } = (version ?? {}) as EngineVersion;
   const components = version?.Components?.map(({ Name }) => Name) ?? [];
-  // A node with an Engine adds itself to its components. Without one, it stands for the Engine.
+  // A node with a Docker Engine adds itself to the Engine's components. A node without one reports itself as the platform instead.
   const isBareNode = Platform?.Name === "Waggle" && !components.includes("Waggle");
   if (Os === undefined || Arch === undefined || isBareNode) return undefined;
   const hasContainerd = components.includes("containerd");

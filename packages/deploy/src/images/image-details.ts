@@ -37,7 +37,7 @@ export class ImageDetails {
     }
   }
 
-  /** The spec with the platforms and the copy of its image. Platforms that the project names come first. */
+  /** The spec with the platforms and the copy of its image. Platforms that the project specifies take precedence. */
   complete(service: string, task: TaskSpecJson): TaskSpecJson {
     const { ContainerSpec, Placement } = task;
     return {

@@ -22,7 +22,7 @@ export async function hasLocalBase(
   return digests.some((digest) => digest !== undefined);
 }
 
-/** A plan that fails if BuildKit takes a registry's image in place of one that this deployment has built. Its steps name the digests. */
+/** A plan that fails if BuildKit takes a registry's image in place of one that this deployment has built. This is detected by the digests in the build output. */
 export async function requiringBuiltBases(
   shipment: ImageShipment,
   engine: Engine,

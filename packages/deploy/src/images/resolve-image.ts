@@ -25,7 +25,7 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
   const { name, image, pullPolicy } = source;
   const { env, notify } = shipment;
   if (pullPolicy === "never" && image.includes("@")) return image;
-  // With a login, the managers would pull the image for their copy.
+  // Use no credentials with `never`: they would make the managers pull the image to store a copy.
   const credentials = pullPolicy === "never" ? undefined : await credentialsFor(image, env);
   const registryAuth = credentials && encodeHeader(credentials);
   const pulled = (reference: string, answer?: RegistryLookup): string => {
@@ -110,7 +110,7 @@ async function shipLocal(
   const { IncompleteImage, withCompleteImage } = await import("./complete-image.ts");
   const ship = (found: EngineImage) => shipIfRunnable(shipment, source, engine, found);
   return withCompleteImage(shipment, { engine, image, platform }, ship).catch((error: unknown) => {
-    // This Engine may be that of the node, which can run the image. But an earlier upload would hide it.
+    // This Engine may also be the node's, which can run the image without an upload. That does not work after an earlier upload, which the service would keep using.
     const isUploaded = storedImageDigest(currentImageOf(shipment, source) ?? "") !== undefined;
     if (!(error instanceof IncompleteImage) || isUploaded) throw error;
     shipment.notify(name, `${image} was not uploaded: ${error.message}`);

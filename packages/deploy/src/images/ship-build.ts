@@ -112,7 +112,7 @@ async function runBuild(shipment: ImageShipment, order: BuildRequest): Promise<s
       try {
         return await buildWithBuildx(shipment, plan);
       } catch (error) {
-        // Asking beforehand would delay each build by one more start of docker and its plugin.
+        // Check for buildx only after a failure. Checking first would delay every build by another start of docker and its plugin.
         if (signal.aborted || (await builders.hasBuildx())) throw error;
         output.clear();
       }

@@ -80,7 +80,7 @@ export async function shipLayers(
   return { upload, layers };
 }
 
-/** Names a stored image. One that is already running keeps its name. Otherwise its services would restart when another one becomes its first user. */
+/** Names a stored image. One that is already running keeps its name. The name derives from the first service that uses the image, so a new first service would otherwise restart all the others. */
 export function nameFor(digest: string, name: string, current: readonly string[] = []): string {
   const own = storedImageName(repositoryOf(name), digest);
   if (current.includes(own)) return own;

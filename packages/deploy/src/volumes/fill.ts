@@ -13,7 +13,7 @@ export async function fillVolume(
 ): Promise<void> {
   const { client, signal, emit } = deployment;
   const { name, shown } = fill.folder;
-  // The client reports it only as a lost connection.
+  // Keep the archive's read error, because the client reports it only as a lost connection.
   let unreadable: unknown;
   async function* counted(): AsyncGenerator<Uint8Array> {
     try {

@@ -40,7 +40,7 @@ export class FolderReader {
     return bytes;
   }
 
-  /** Streams a tar archive of the folder, including its root. The trailer is sent only if no container wrote to the folder before or after. */
+  /** Streams a tar archive of the folder, including its root. The trailer is sent only if no running container has the folder mounted writable, checked before and after packing. */
   async *read(folder: FolderVolume, scan: FolderScan): AsyncGenerator<Uint8Array> {
     await this.#requireNoWriter(folder);
     let held = Buffer.alloc(0);
@@ -54,7 +54,7 @@ export class FolderReader {
   }
 
   async close(): Promise<void> {
-    // The Engine removes no container while it packs its files.
+    // Abort the downloads first, because the Engine cannot remove a container while archiving its files.
     this.#closed.abort();
     const engine = await this.#engine;
     if (engine === undefined) return;

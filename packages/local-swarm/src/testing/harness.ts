@@ -57,7 +57,7 @@ export function processSpec(
   };
 }
 
-/** A node needs its port again after a restart. Tests that run at the same time have other addresses, so they cannot take it. */
+/** The listen address of test nodes. A node needs its port again after a restart, so concurrent tests use different IP addresses and cannot take it. */
 export const LISTEN_ADDRESS: string = (process.env["TEST_HOST"] ?? "127.0.0.1") + ":0";
 
 export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> {
@@ -72,7 +72,7 @@ export async function startSwarm(options: TestSwarmOptions): Promise<TestSwarm> 
   return swarm;
 }
 
-/** The dashboards have ports that the system chose. The managers of other tests would take the default port of a killed one. */
+/** Starts a swarm whose dashboards use ephemeral ports. With the default port, another test's manager could take it from a killed one. */
 export function startDashboardSwarm(managers: number, workers: number): Promise<TestSwarm> {
   const flags = ["--dashboard-addr=0", "--engine=none"];
   return startSwarm({ managers, workers, logLevel: "info", flags });
@@ -134,7 +134,7 @@ export class TestSwarm implements AsyncDisposable {
     return node;
   }
 
-  /** Returns the API of a running manager that answers. */
+  /** Returns the API of a running manager that responds. */
   async api(): Promise<Client> {
     return waitUntil("a manager that answers", async () => {
       for (const manager of [...this.managers, ...this.#further]) {
@@ -196,7 +196,7 @@ export class TestSwarm implements AsyncDisposable {
     return this.runningOutside([], serviceId, replicas);
   }
 
-  /** The same, until none of them is on these nodes. The tasks of a lost node count as running until they are replaced. */
+  /** Like `running`, but also waits until no task is on these nodes. The tasks of a lost node count as running until they are replaced. */
   async runningOutside(
     nodeIds: readonly string[],
     serviceId: string,

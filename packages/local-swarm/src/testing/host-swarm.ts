@@ -69,7 +69,7 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     managers,
     workers,
     clients = [],
-    // Without this option, `Node` has its default.
+    // The cast is safe: without this option, the type parameter `Node` defaults to `LocalNode`.
     orchestrator = WAGGLE as Orchestrator<SwarmNode> as Orchestrator<Node>,
     engines,
     engineFlags = [],
@@ -159,7 +159,7 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     if (isManager) await waitUntil("a leader", () => node.client.nodes.list());
   }
 
-  /** Stops everything at once, and removes the hosts. */
+  /** Kills everything immediately, and removes the hosts. */
   async close(): Promise<void> {
     await this.hosts.close();
     await Promise.all(this.machines.map(({ host }) => this.#clearMemory(host)));
@@ -178,7 +178,7 @@ export class HostSwarm<Node extends SwarmNode = LocalNode> implements AsyncDispo
     return (await Promise.all(found.map(listFolder))).flat();
   }
 
-  /** A killed node leaves its files in memory. */
+  /** Removes the in-memory files that a killed node leaves behind. */
   async #clearMemory(host: Host): Promise<void> {
     const id = this.#nodeIds.get(host);
     const folders = id === undefined ? [] : await foldersInMemory(id);

@@ -32,7 +32,7 @@ export interface Laptop extends SshAccess, AsyncDisposable {
 }
 
 /**
- * Makes a laptop, and servers with sshd and Node but without systemd. With `engines`, each host has an Engine, which is
+ * Creates a laptop, and servers with sshd and Node but without systemd. With `engines`, each host has an Engine, which is
  * at the usual socket of a server and in the laptop's `DOCKER_HOST`. The tags are `hosts` or `engines`, `sshd`, and `sudo`
  * for the user `deploy`.
  *

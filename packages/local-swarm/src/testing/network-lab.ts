@@ -25,7 +25,7 @@ export function createNetworkLab(hosts: number): { remove(): void } {
     made.push(() => ip("netns", "del", name));
   };
   try {
-    // The bridge has one too: the browser of another test drops its requests when the machine's devices change.
+    // The bridge gets its own namespace too, because another test's browser drops its requests when the machine's network devices change.
     addNamespace(tag);
     ip("-n", tag, "link", "add", "switch", "up", "type", "bridge");
     for (let index = 0; index < hosts; index += 1) {

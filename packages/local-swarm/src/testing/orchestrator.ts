@@ -12,7 +12,7 @@ export interface Machine<Node extends SwarmNode = LocalNode> {
   readonly isManager: boolean;
 }
 
-/** How a `HostSwarm` makes its nodes, and joins them. */
+/** How a `HostSwarm` creates its nodes and joins them into a swarm. */
 export interface Orchestrator<Node extends SwarmNode> {
   readonly name: string;
   createNode(host: Host, options: Partial<LocalNodeOptions>): Node | Promise<Node>;

@@ -12,7 +12,7 @@ export async function foldersInMemory(nodeId: string): Promise<string[]> {
   return (await Promise.all(found)).flat();
 }
 
-/** All hosts share one boot id too. A node takes a start without this record for a reboot. */
+/** Makes the node treat its next start as a reboot, by deleting its record. The real boot id does not change, since all hosts share the machine's. */
 export async function forgetBoot({ dataDirectory }: LocalNode): Promise<void> {
   await rm(join(dataDirectory, "agent/contact.json"), { force: true });
 }

@@ -58,13 +58,13 @@ export function get(host: Host, url: string): Promise<string> {
   return host.run(["curl", "-sS", "--fail-with-body", "-m", "10", url]);
 }
 
-/** Sends one datagram from the host, and resolves to the answer. @throws if there is none. */
+/** Sends one datagram from the host, and resolves to the response. @throws if there is none. */
 export function askUdp(host: Host, address: string, port: number): Promise<string> {
   const script = 'exec 3<>"/dev/udp/$1/$2"; echo >&3; timeout 2 dd bs=100 count=1 status=none <&3';
   return host.run(["bash", "-c", script, "ask", address, String(port)]);
 }
 
-/** Asks until it has got each of the answers. */
+/** Repeats the request until each of the expected responses has been seen. */
 export async function untilAnswers(
   ask: () => Promise<string>,
   answers: readonly string[],

@@ -131,7 +131,7 @@ export class Shop {
   }
 
   /**
-   * Sends requests to all machines in turn until the promise is settled. Resolves to the number of answers. @throws if
+   * Sends requests to all machines round-robin until the promise is settled. Resolves to the number of answers. @throws if
    * one does not answer.
    */
   async askUntil(done: Promise<unknown>): Promise<number> {

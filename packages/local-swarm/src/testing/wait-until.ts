@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "@waggle/node/internal";
 
-/** Most checks start a program, so those of a long wait become rarer. */
+/** The poll interval backs off, because most checks start a program. */
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 400;
 /** Enough for a busy machine. Only a test that fails waits this long. */

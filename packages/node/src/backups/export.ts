@@ -33,6 +33,6 @@ export async function* exportVolume(
     if (!isUnknownRoute(error) || wantsOtherCopy) throw error;
     say(CHANGING);
   }
-  // The manager is of an earlier release, or this request says why there are no data.
+  // Fall back to the plain export: either the manager runs an earlier release, or no data arrived and this request reports why.
   if (!hasBegun) yield* volumes.export(name, { onWarning, signal: options.signal });
 }

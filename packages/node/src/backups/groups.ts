@@ -22,7 +22,7 @@ function groupOfEarlierRelease(
 ): string {
   const onSameNode = volumes.filter(({ Node }) => Node?.ID === volume.Node?.ID);
   const members = new Set([volume]);
-  // The set grows while it is read.
+  // Iterating a set also visits the elements added meanwhile, so this computes the transitive closure.
   for (const { Services } of members)
     for (const other of onSameNode)
       if (other.Services.some((service) => Services.includes(service))) members.add(other);

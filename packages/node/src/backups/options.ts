@@ -1,8 +1,8 @@
 import type { RestoreOptions } from "@waggle/client";
 
-/** Options of `restoreSwarm`. The deadline is that of the state and the images. */
+/** Options of `restoreSwarm`. The timeout applies to the state and the images, not to the volumes. */
 export interface RestoreSwarmOptions extends RestoreOptions {
-  /** The node that gets the volumes. Default: the one that responds. */
+  /** The node to restore the volumes to. Default: the node that the client is connected to. */
   readonly node?: string | undefined;
   /** Restores a volume of a lost node even if newer data may exist. */
   readonly force?: boolean | undefined;

@@ -57,7 +57,7 @@ export function outcomeWithoutBackup(volume: PinnedVolumeJson): Outcome {
   return { State: "kept", Detail: `node ${nameOf(node)} keeps its own data${unused}` };
 }
 
-/** The outcomes of the volumes that the backup does not have. Paths of hosts are named only if they are lost. */
+/** The outcomes of the volumes that are not in the backup. Host paths are listed only if their data is lost. */
 export function outcomesOfOthers(volumes: readonly PinnedVolumeJson[]): VolumeOutcome[] {
   const isWorthALine = (volume: PinnedVolumeJson): boolean => {
     if (pathOfPin(volume.Name) !== undefined) return lacksData(volume);

@@ -4,7 +4,7 @@ import { damaged } from "../membership/backup/frames.ts";
 /** The decrypted parts of a backup, in the order of the file. Several readers consume it in sequence, so none may close it. */
 export type BackupParts = AsyncGenerator<Buffer, void>;
 
-/** Lets `use` read `source` without closing it. An error of the source says more than the broken upload that it causes. */
+/** Lets `use` read `source` without closing it. If `source` fails, rejects with that error rather than with the resulting upload error. */
 export async function feed<T>(
   source: BackupParts,
   use: (data: AsyncIterable<Buffer>) => Promise<T>,

@@ -45,14 +45,14 @@ function awaitsAnswers(
   { force }: RestoreSwarmOptions,
 ): boolean {
   const { Node: node, SilentNodes: silent, Copies: copies = [] } = volume;
-  // Until this node has connected, the managers have the report of the machine that it replaces.
+  // Until this node's agent has connected, the managers only have the report of the lost machine that it replaces.
   if (node?.ID === selfId && node.State === "unknown") return true;
   if (silent === undefined || (force === true && volume.AwaitsBackup !== undefined)) return false;
   if (silent.length > 0) return true;
   const newer = copies.filter(({ MayBeNewer }) => MayBeNewer === true);
-  // A node needs longer for a large volume.
+  // Keep polling until each copy has been measured, which takes longer for a large volume.
   if (newer.length > 0)
     return newer.some(({ ChangedAt, Empty, Bytes }) => (ChangedAt ?? Empty ?? Bytes) === undefined);
-  // All is well, and the leader is about to find that out too.
+  // No node has newer data, so the leader is about to unblock the volume, unless it awaits a backup.
   return volume.AwaitsBackup === undefined;
 }

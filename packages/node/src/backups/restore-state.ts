@@ -45,7 +45,7 @@ export async function restoreState(
       awaitVolumes: hasVolumes ? true : undefined,
     }),
   );
-  // A label says how ssh reaches the node. The label in the backup names the lost machine.
+  // Keep the node's own labels: one of them is its SSH destination, and the value in the backup refers to the lost machine.
   if (former?.labels !== undefined)
     await client.nodes.update(restored.NodeID, (spec) => ({
       ...spec,
@@ -77,7 +77,7 @@ async function hasObjects(client: Client): Promise<boolean> {
   const { services, secrets, configs, volumes } = client;
   const listing = callEndpoint(client, endpoints.listStacksWithVariables, {});
   const variables = listing.catch((error: unknown) => {
-    // Earlier releases store none.
+    // Earlier releases have no stored variables.
     if (isNotFound(error)) return [];
     throw error;
   });

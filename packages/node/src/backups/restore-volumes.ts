@@ -59,7 +59,7 @@ async function restoreVolume(
 ): Promise<Outcome> {
   const { header, isInSwarm, dryRun = false, force = false } = restore;
   if (!isInSwarm) return { State: "intact", Detail: "in the backup" };
-  // The imports before this one may have taken hours.
+  // Inspect the volume again, because the preceding imports may have taken hours.
   const present = await inspectAfterImport(restore, name);
   if (present?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
   const isAsAsked =
@@ -113,7 +113,7 @@ async function importVolume(
     if (!lacksData(await volumes.inspect(name))) throw new Error("it has got other data meanwhile");
   }
   try {
-    // Managers of earlier releases know no members, and refuse the parameter.
+    // Send `alone` only for a volume of a cluster member: managers of earlier releases reject the parameter.
     const alone =
       (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
     const options = { node, replace: force, alone, signal };
@@ -144,7 +144,7 @@ function whyBackupMayBeStale(
     return `the standby copy on node ${found.Node.Hostname} may be newer: \`swarm-node volume failover ${name}\``;
   if (awaited === undefined)
     return isBlocked === true ? "another node may have newer data" : undefined;
-  // The other volumes of its services may have come from the awaited backup.
+  // Accept only the awaited backup, because the other volumes of the same services may have been restored from it.
   const isAwaitedBackup = Date.parse(awaited) === Math.floor(createdAtMs);
   return isAwaitedBackup ? undefined : `it waits for the backup of ${awaited}`;
 }

@@ -30,11 +30,11 @@ export async function* backUpAll(
   options: BackUpAllOptions,
 ): AsyncGenerator<Uint8Array> {
   const { signal, encryptData = true, say } = options;
-  // A missing node should end the backup before it has sent gigabytes.
+  // Fail early if a volume is unreadable, before gigabytes have been written.
   groupsToSave(await client.volumes.list({ signal }), options);
   const { ID: swarmId } = await client.swarm.inspect({ signal });
   const typed = options.key || (await client.swarm.unlockKey({ signal }));
-  // Without a key, the manager refuses.
+  // An empty key needs no check here, because the manager rejects the request.
   const key = typed && parseUnlockKey(typed);
   const state = client.swarm.backup({ key: options.key, withLayers: true, signal });
   const { header, parts: stateParts } = await openBackup(state, key);
@@ -48,7 +48,7 @@ export async function* backUpAll(
       yield* stored(blob);
     }
     yield* [EMPTY, Buffer.from(VOLUMES)];
-    // This list is later than the state, so it has all its volumes.
+    // Listed after the state snapshot, so that the list covers every volume in the snapshot.
     const volumes = await client.volumes.list({ all: true, signal });
     for (const names of groupsToSave(volumes, options))
       for await (const { name, archive } of exportArchives(client, names, options)) {
@@ -67,7 +67,10 @@ function isPinned({ Name, Node }: PinnedVolumeJson): boolean {
   return Node !== undefined && pathOfPin(Name) === undefined;
 }
 
-/** The names for each export of the backup. @throws NodeError if a volume cannot be read. */
+/**
+ * Returns the names of the volumes to back up, in groups that are exported together.
+ * @throws NodeError if a volume cannot be read.
+ */
 function groupsToSave(
   volumes: readonly PinnedVolumeJson[],
   { exclude = [], asIs = [] }: BackUpAllOptions,

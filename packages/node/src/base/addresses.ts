@@ -43,7 +43,7 @@ export function isLoopback(address: string): boolean {
   return /^(::ffff:)?127\.|^::1$/i.test(address);
 }
 
-/** Whether a node's advertised host is an IP address that is on no interface. The node may not reach it itself. */
+/** Whether a node's advertised host is an IP address that is on none of its interfaces. Without hairpin NAT, the node cannot connect to that address itself. */
 export function isBehindNat(advertised: string, host: Pick<Host, "addresses">): boolean {
   if (isIP(advertised) === 0 || isLoopback(advertised)) return false;
   return !host.addresses().some(({ address }) => address === advertised);

@@ -11,7 +11,7 @@ export function encrypt(plain: Uint8Array, key: Buffer, nonce: Buffer, extra?: B
   return Buffer.concat([cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
 }
 
-/** `undefined` if the key or the nonce is wrong, or the bytes were changed. */
+/** Decrypts the output of `encrypt`. Returns `undefined` if the key or the nonce is wrong, or the bytes were changed. */
 export function decrypt(
   sealed: Buffer,
   key: Buffer,

@@ -17,7 +17,7 @@ export interface TimerOptions {
   readonly ref?: boolean;
 }
 
-/** The timers of a clock, which do not keep the process alive. */
+/** Wraps a clock so that its timers do not keep the process alive. */
 export function inBackground(clock: Pick<Clock, "setTimer">): Pick<Clock, "setTimer"> {
   return { setTimer: (delayMs, call) => clock.setTimer(delayMs, call, { ref: false }) };
 }
@@ -32,7 +32,7 @@ export function yieldToEventLoop(clock: Clock): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve));
 }
 
-/** As `AbortSignal.timeout`. */
+/** Like `AbortSignal.timeout`, but on the given clock. */
 export function timeoutSignal(clock: Clock, delayMs: number): AbortSignal {
   const controller = new AbortController();
   const abort = (): void =>

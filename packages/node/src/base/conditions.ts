@@ -3,10 +3,10 @@ import type { Logger } from "./logger.ts";
 
 /** The problems that the parts of this node have now. The agent reports them to the managers. */
 export interface Conditions {
-  /** Replaces the conditions of one part. An empty list says that it works. */
+  /** Replaces the conditions of one component. An empty list means that the component is healthy. */
   set(source: string, conditions: readonly NodeCondition[]): void;
   all(): readonly NodeCondition[];
-  /** Calls `report` after each change, instead of the function of an earlier agent. */
+  /** Sets the callback for changes, replacing any previous one. */
   reportWith(report: () => void): void;
 }
 

@@ -15,7 +15,7 @@ export interface MemberOptions {
   readonly listenAddress: string;
   /** Host or `host:port`. Empty: the listen address. */
   readonly advertiseAddress: string;
-  /** Must be the same host. Empty or `undefined`: not given. */
+  /** `--data-path-addr`, which must be the advertised host. Empty or `undefined`: not given. */
   readonly dataPathAddress?: string | undefined;
   readonly availability: Availability;
 }

@@ -29,10 +29,10 @@ export const TICK_MS = 5_000;
 export const LARGE_SWARM_TICK_MS = 10_000;
 export const LARGE_SWARM_NODES = 32;
 
-/** Time for the disks to report their free space. Then the node reports its load without it. */
+/** Timeout for measuring free disk space. After it, the node reports its load without the disk. */
 export const LOAD_DISK_WAIT_MS = 200;
 
-/** Memory of a machine or control group up to which the node always keeps its heap tight, and compiles less code. */
+/** Memory size of a machine or control group up to which the node always keeps its heap compact, and compiles less code. */
 export const SMALL_MACHINE_BYTES = 1_610_612_736;
 
 /** Interval at which a busy node on a larger machine chooses between a compact and a relaxed heap. */

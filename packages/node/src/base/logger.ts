@@ -1,6 +1,6 @@
 type Log = (message: string, fields?: Readonly<Record<string, unknown>>) => void;
 
-/** Gets structured events. `console` is one. */
+/** A structured logger. `console` satisfies this interface. */
 export interface Logger {
   readonly debug: Log;
   readonly info: Log;

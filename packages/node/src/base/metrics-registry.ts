@@ -94,7 +94,7 @@ export class MetricsRegistry implements Metrics {
   readonly #totals = new Map<string, { value: number }>();
   readonly #observers: Readonly<Record<string, (value: number) => void>>;
 
-  /** `observers` get the values of the histograms with their names too. */
+  /** @param observers - Callbacks by histogram name. Each also receives the values that its histogram observes. */
   constructor(observers: Readonly<Record<string, (value: number) => void>> = {}) {
     this.#observers = observers;
   }

@@ -5,7 +5,7 @@ import type { Conditions } from "./conditions.ts";
 import type { Logger } from "./logger.ts";
 import type { DashboardSettings, UserSettings } from "./settings.ts";
 
-/** What a node got at its start, besides its platform. */
+/** A node's startup configuration and shared services, apart from its platform. */
 export interface NodeSetup {
   /** The node's name in listings. */
   readonly hostname: string;
@@ -20,13 +20,13 @@ export interface NodeSetup {
   readonly dashboard?: DashboardSettings | undefined;
   /** Remote user access settings, used while this node is a manager. Default: no remote access. */
   readonly users?: UserSettings | undefined;
-  /** Returns what an Engine API of this node needs. */
+  /** Returns the dependencies for an Engine API server on this node. */
   readonly enginePorts: () => EnginePorts;
   /** The Docker Engine's Unix socket. `undefined`: there was none at the start. */
   readonly engineSocket: string | undefined;
   /** A Docker Engine that may start later; used if there is no `engineSocket`. Default: the node runs no containers. */
   readonly lateEngine?: LateEngine | undefined;
-  /** The node's own sockets. Containers that mount one of them, or the Engine's, reach the first. Default: none. */
+  /** The node's own API sockets. A container that mounts any of them, or the Engine's socket, is connected to the first in this list. Default: none. */
   readonly apiSockets?: readonly string[] | undefined;
   /** Labels of the machine, which constraints can use as `engine.labels.…`. Default: none. */
   readonly labels?: Labels | undefined;
@@ -55,9 +55,9 @@ export interface NodeSetup {
   readonly program: NodeProgram;
   readonly logger: Logger;
   readonly conditions: Conditions;
-  /** Default: nothing of earlier nodes is removed. */
+  /** Cleans up after earlier nodes that used this data directory. Default: no clean-up. */
   readonly tenancy?: Tenancy | undefined;
-  /** Called when the managers refuse this node because another process runs as it, at this address. */
+  /** Called when the managers reject this node because another process, at `address`, uses the same node id. */
   readonly onCopyRefused?: (address: string) => void;
   /** Called when the member should start again at the machine's new address, unless it has `stopped` by then. */
   readonly onNewAddress?: (stopped: AbortSignal) => void;
@@ -75,7 +75,7 @@ export interface Tenancy {
   endPredecessors(): Promise<void>;
   /** Registers a member. Call it before the member uses the machine. */
   begin(nodeId: string, signal: AbortSignal): Promise<void>;
-  /** Resolves when the record has the member's process tasks. */
+  /** Records the member's process tasks. */
   recordTasks(nodeId: string): Promise<void>;
   /** Call it when the member has set up overlay networks. */
   ownOverlay(nodeId: string): void;

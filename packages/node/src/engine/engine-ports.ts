@@ -22,7 +22,7 @@ import { createSwarmPort } from "./swarm-port.ts";
 export function createEnginePorts(context: NodeContext, state: NodeState): EnginePorts {
   const manager = () => (state.member?.isDemoted() === true ? undefined : state.member?.manager);
   const { clock, machine } = context.platform;
-  // Read once: each response has some of it in its headers, and the system calls are slow.
+  // Read once, because the headers of every response need some of these facts and the system calls are slow.
   const facts = machine.facts();
   const usage = createUsageClient(clock);
   return {

@@ -36,7 +36,7 @@ export function createSwarmPort(context: NodeContext, state: NodeState): SwarmPo
     state.exclusively(() => {
       if (state.locked !== undefined) throw new NodeError("locked", LOCKED);
       if (state.copy !== undefined) throw new NodeError("already-member", state.copy.problem);
-      // The member could not start again. A new membership would delete its data.
+      // The existing member failed to restart. A new membership would delete its data.
       if (state.error !== "") throw new NodeError("unavailable", state.error);
       return change();
     });
@@ -182,7 +182,7 @@ async function recover(
   state: NodeState,
   request: SwarmRecoveryRequest,
 ): Promise<SwarmRecovery> {
-  // A worker never loads the code of a manager.
+  // Imported lazily, so that a worker never loads manager code.
   const { assertQuorumLost, planRecovery, requireSurvivor } = await context.platform.load(
     import("../membership/plan-recovery.ts"),
   );

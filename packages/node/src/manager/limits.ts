@@ -1,10 +1,10 @@
-/** Nodes of the state at which a manager looks for the gossip network if it reaches no other manager. */
+/** Maximum nodes from the swarm state that a manager uses as gossip seeds if it reaches no other manager. */
 export const GOSSIP_SEEDS_MAX = 16;
 
 /** How long a running manager applies entries before yielding to the event loop. */
 export const APPLY_SLICE_MS = 5;
 
-/** Time for the other managers to say how far their logs go, before a recovery from a lost quorum. */
+/** Timeout for the other managers to report their last log positions, before a recovery from a lost quorum. */
 export const LOG_POSITION_TIMEOUT_MS = 3_000;
 
 /** Bytes of a segment of the Raft log. A manager needs this much free space to start. */

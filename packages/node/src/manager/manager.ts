@@ -275,7 +275,7 @@ async function startRaft(
   const id = toRaftNodeId(raftId);
   const memoryBytes = platform.machine.usableMemoryBytes?.() ?? Infinity;
   const logShare = Math.min(1, memoryBytes / LOG_MEMORY_BYTES);
-  // The manager's own log is applied immediately, so that nothing reads an older state than before the restart.
+  // No time slicing until a leader is known: the local log is replayed in one go, so that nothing reads an older state than before the restart.
   let applySliceMs = Infinity;
   const raft = await createRaftNode({
     id,
@@ -341,7 +341,7 @@ function knownNodes(store: SwarmStore): ReturnType<RunningManager["knownNodes"]>
   return found;
 }
 
-/** Workers do not know Raft ids. */
+/** Whether the entry has a Raft id. Entries that this node stored as a worker have none. */
 function isKnownManager(peer: Identity["managers"][number]): peer is KnownManager {
   return peer.raftId !== undefined;
 }

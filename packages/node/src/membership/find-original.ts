@@ -36,7 +36,7 @@ export async function findOriginal(
   }
 }
 
-/** Queries for another process with this identity. The result is its address, or `null` if there is none. Rejects without a valid response. */
+/** Starts concurrent queries for another process with this identity. Each promise resolves to its address, or to `null` if there is none, and rejects without a valid response. */
 function ask(
   network: NodeNetwork,
   identity: Identity,

@@ -17,9 +17,9 @@ export interface Leaving extends AgentStopOptions {
 }
 
 /**
- * Notifies the other nodes that this one stops, where that helps. Otherwise they find it dead, and send it no more traffic.
- * Managers replace the tasks of a node that has left, unless they have recorded its restart. Without managers, the other nodes
- * expect it back.
+ * Sends a gossip leave message if that is beneficial. Without one, the other nodes declare this one dead and stop sending it traffic.
+ *
+ * Managers replace the tasks of a node that has left, unless they have recorded its restart. If no manager is reachable, the other nodes expect a node that has left to return.
  */
 export async function leaveGossip(gossip: GossipNetwork, leaving: Leaving): Promise<void> {
   const { tasks, announcesRestart, isRestartRecorded, agent, managers, clock, logger } = leaving;

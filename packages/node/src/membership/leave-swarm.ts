@@ -63,9 +63,7 @@ export async function leaveSwarm(context: NodeContext, member: Member): Promise<
   await deleteMemberData(context.platform.disk, context.dataDirectory);
 }
 
-/**
- * The group must remove this manager before it stops. Of two managers, the remaining one has no quorum to do it alone.
- */
+/** Demotes this manager, and waits until the Raft group has removed it. It must keep running until then: with two managers, the other has no quorum without it. */
 async function demoteUntilRemoved(
   member: Member,
   manager: RunningManager,

@@ -13,7 +13,7 @@ export const ROLE_RETRY_MS = 1_000;
 /** Delay before a manager whose disk failed tries to start again. */
 export const MANAGER_RETRY_MS = 5_000;
 
-/** One encrypted part of a backup. A part has one chunk of a snapshot. */
+/** Maximum bytes of one frame of a backup file. A frame holds one chunk of a snapshot. */
 export const BACKUP_FRAME_BYTES_MAX = 16_777_216;
 
 /** How often a restore checks whether its node is ready for the volumes. */

@@ -55,7 +55,7 @@ export class ManagerRole {
     options.signal.addEventListener("abort", () => this.#cancelRetry?.(), { once: true });
   }
 
-  /** Starts the manager if the identity has one. If it cannot use its log, only a new swarm fails. */
+  /** Starts the manager if the identity has manager keys. An unusable log fails the creation of a new swarm; otherwise it is recorded as an outage. */
   async start(newSwarm: NewSwarm): Promise<void> {
     const { context, identity, network, gossip } = this.#options;
     if (identity.current.manager === undefined) return;
@@ -100,14 +100,14 @@ export class ManagerRole {
     return current.manager !== undefined && (this.#isRemoved || this.#certifiedRole() === "worker");
   }
 
-  /** A removed manager continues as a worker. */
+  /** Handles the end of the Raft member: a removed manager continues as a worker, and a failure becomes an outage. */
   ended(reason: EndReason): void {
     if (reason !== "removed") this.#setOutage(outageOf(reason.error));
     else if (this.#options.identity.current.manager !== undefined) this.#isRemoved = true;
     this.check();
   }
 
-  /** Compares the role with the identity, after a join or leave in progress. Call it after each change. */
+  /** Schedules a reconciliation of the running role with the identity, after any join or leave in progress. Call it after each identity change. */
   check(): void {
     const { context, signal } = this.#options;
     if (this.#isQueued) return;
@@ -127,7 +127,7 @@ export class ManagerRole {
     });
   }
 
-  /** Returns whether nothing is left to do. */
+  /** Reconciles the role once. Returns false if a retry is needed. */
   async #adjust(): Promise<boolean> {
     const { context, identity } = this.#options;
     if (this.isDemoted()) await this.#demote();
@@ -189,7 +189,7 @@ export class ManagerRole {
         this.check();
         return;
       } catch (error) {
-        // Only the code: the advice of a manager without a leader is wrong for this node.
+        // Log only the code: the message of a leaderless manager contains advice that is wrong for this node.
         context.logger.debug("cannot rejoin the Raft group yet", { code: codeOf(error) });
         await sleep(context.platform.clock, ROLE_RETRY_MS, signal);
       }
@@ -276,7 +276,7 @@ export class ManagerRole {
     await context.platform.disk.remove(join(context.dataDirectory, BLOB_FOLDER));
   }
 
-  /** The Raft member starts before the group adds it, as in a join. */
+  /** Completes a promotion. As in a join, the Raft member starts before the group adds it. */
   async #promote(): Promise<void> {
     const { identity, otherManagers } = this.#options;
     let keys: Identity["manager"] = identity.current.manager;
@@ -292,7 +292,7 @@ export class ManagerRole {
       void identity.update({ manager: keys, managers });
     }
     if (this.manager === undefined) {
-      // The log must not be written before its key is.
+      // Persist the log key before anything is written to the log.
       await identity.update({});
       await this.start(AS_MEMBER);
       if (this.#outage !== undefined) return;
@@ -308,7 +308,7 @@ export class ManagerRole {
     identity.adoptTrust(answer.trust);
   }
 
-  /** A manager reads its trust from its own state. */
+  /** Keeps the trust bundle up to date from this manager's own state. */
   #followTrust({ store, certificates }: RunningManager): void {
     const { identity } = this.#options;
     const { nodeId } = identity.current;

@@ -244,9 +244,7 @@ export class Member {
     await this.#traffic?.withdraw();
   }
 
-  /**
-   * `leave-running` is for a restart. `stop` is for leaving the swarm: it ends the tasks and informs the other nodes.
-   */
+  /** Stops the member. `leave-running` is for a restart. `stop` is for leaving the swarm: it stops the tasks and notifies the other nodes. */
   async stop(options: AgentStopOptions): Promise<void> {
     this.#stopped.abort();
     await this.attachments?.close();
@@ -378,7 +376,7 @@ export class Member {
     });
   }
 
-  /** The first manager creates the swarm's objects and its CA, and then its own certificate. */
+  /** Waits until the first manager has created the swarm's objects, its CA and its own certificate. */
   async #untilCertified(): Promise<void> {
     const certified = new Promise<void>((resolve) =>
       this.#identity.subscribe(({ credentials }) => credentials && resolve()),

@@ -24,7 +24,7 @@ export interface NodeState {
   error: string;
   /** Runs a change of membership that a user requested. @throws NodeError `unavailable` during another such change. */
   exclusively<T>(change: () => Promise<T>): Promise<T>;
-  /** Runs `change` after all others. For changes that no user requested. */
+  /** Queues `change` behind all other membership changes. For changes that no user requested. */
   inTurn<T>(change: () => Promise<T>): Promise<T>;
 }
 

@@ -9,7 +9,10 @@ import type { Member } from "./member.ts";
 /** A member whose manager can continue alone. */
 export type SurvivingManager = Member & { readonly manager: RunningManager };
 
-/** @throws NodeError `not-member`, `not-manager` if this node does not have the state of a swarm. */
+/**
+ * Returns the member if it runs a manager.
+ * @throws NodeError `not-member`, `not-manager` if this node does not have the state of a swarm.
+ */
 export function requireSurvivor(member: Member | undefined): SurvivingManager {
   if (member === undefined) {
     throw new NodeError(

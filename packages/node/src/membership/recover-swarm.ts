@@ -53,7 +53,7 @@ export async function recoverSwarm(
 }
 
 /**
- * Stores a new log, and the identity that names it. Replacing the identity file is the recovery: a crash before it leaves
+ * Stores a new log, and the identity that names it. Replacing the identity file is the commit point: a crash before it leaves
  * the old state in use, one after it the new state. The old log gets a copy of the identity that belongs to it.
  * @returns The new identity. If it rejects, the old one is still in use.
  */
@@ -92,7 +92,7 @@ export async function storeRecovered(
   try {
     await writeIdentity(disk, dataDirectory, identity);
   } catch (error) {
-    // The file may have been replaced before the error. What it says now counts after a restart, so it counts here.
+    // The file may have been replaced before the error. A restart would use what is on disk, so use that here too.
     const stored = await readIdentity(disk, dataDirectory);
     const inUse = stored && unlockIdentity(stored, manager.unlockKey);
     if (inUse?.manager?.raftId !== raftId) throw error;

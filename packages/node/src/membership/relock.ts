@@ -59,7 +59,7 @@ async function relockBackup(
     const { manager, ...rest } = unlockIdentity(stored, formerKey);
     await writeIdentity(disk, folder, { ...rest, manager: manager && { ...manager, unlockKey } });
   } catch (error) {
-    // It got the new key before a crash.
+    // A wrong key means that the file was already re-encrypted before a crash.
     if (codeOf(error) !== "wrong-key") throw error;
   }
 }

@@ -51,7 +51,7 @@ export const SUSPICIONS_MAX = 1_000;
 /** Time for which a manager uses the loads of all nodes before it asks them again. */
 export const LOAD_CACHE_MS = 2_000;
 
-/** The same per node, if that is longer: a manager asks at most 250 nodes a second on average. */
+/** Cache time per node, used if the total exceeds `LOAD_CACHE_MS`. A manager thus queries at most 250 nodes a second on average. */
 export const LOAD_CACHE_MS_PER_NODE = 4;
 
 /** Nodes that are asked for their load at the same moment. */

@@ -1,7 +1,7 @@
 /** Time for a complete join, as in Docker. */
 export const JOIN_TIMEOUT_MS = 20_000;
 
-/** Nodes that join through one manager at the same time. Then the oldest one without a valid token is closed, or else the new one. */
+/** Maximum concurrent joins through one manager. Beyond it, the oldest connection without a valid token is closed, or else the new one. */
 export const CONCURRENT_JOINS_MAX = 128;
 
 /** Bytes of one message of the join protocol. */
@@ -25,7 +25,7 @@ export const LOG_FRAMES_IN_FLIGHT_MAX = 128;
 /** Time for a connection to a node whose logs are searched. After it, the search names the node and continues without it. */
 export const LOG_SEARCH_DIAL_MS = 4_000;
 
-/** Time between two such connections. Handshakes with all nodes simultaneously would stall the manager. */
+/** Delay between the connections of a log search. Simultaneous handshakes with all nodes would stall the manager. */
 export const LOG_SEARCH_DIAL_GAP_MS = 3;
 
 /** Time after which a node that searches sends what it has found, or a keepalive. */
@@ -86,16 +86,16 @@ export const DOCTOR_ANSWER_MS = 5_000;
 /** Time for which `doctor network` waits for a TCP connection or a DNS response. */
 export const DOCTOR_PROBE_TIMEOUT_MS = 3_000;
 
-/** Time for a program that such a probe runs. */
+/** Timeout for a program that a `doctor network` probe runs. */
 export const DOCTOR_PROGRAM_TIMEOUT_MS = 20_000;
 
 /** Overlay networks of a node whose tunnels `doctor network` probes. */
 export const DOCTOR_NETWORKS_MAX = 16;
 
-/** Datagrams that it sends from one node to another at a time. */
+/** Maximum datagrams that `doctor network` sends from one node to another at a time. */
 export const DOCTOR_PROBES_MAX = 64;
 
-/** Firewall chains of a node for which it prints commands. */
+/** Maximum firewall chains per node for which `doctor network` prints commands. */
 export const DOCTOR_CHAINS_MAX = 8;
 
 /** Redirects to the leader that a joining node follows. After more, the join through this manager fails. */
@@ -104,7 +104,7 @@ export const JOIN_REDIRECTS_MAX = 5;
 /** Time in which a node must report the CPU and memory of its tasks. It may need two samples. */
 export const USAGE_RESPONSE_TIMEOUT_MS = 5_000;
 
-/** Time between a manager's connections for such reports. Many concurrent handshakes would hold up its other work. */
+/** Delay between a manager's connections for usage reports. Many concurrent handshakes would delay its other work. */
 export const USAGE_DIAL_GAP_MS = 3;
 
 /** Time for a node to measure or delete a volume. The manager may set a shorter deadline. */

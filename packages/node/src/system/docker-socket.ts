@@ -122,7 +122,7 @@ async function replace(path: string, create: (path: string) => Promise<void>): P
   const next = `${path}.new`;
   await rm(next, { force: true });
   await create(next);
-  // If both are links to one file, `rename` leaves both.
+  // `rename` does nothing if both paths are hard links to the same file, so remove the temporary path.
   await rename(next, path).finally(() => rm(next, { force: true }));
 }
 

@@ -83,7 +83,7 @@ export const systemExecutors: ExecutorPort = {
     });
     return docker === undefined ? [processes] : [processes, docker];
   },
-  // No later agent would know them, and their subnets would conflict with those of the next swarm.
+  // No later agent would know these containers, and their networks' subnets would conflict with those of the next swarm.
   removeContainers: async (context, nodeId) => {
     const socketPath = engineSocketOf(context);
     if (socketPath === undefined) return;

@@ -87,7 +87,7 @@ export async function contextHost(env: Variables): Promise<string> {
 
 /** Detects which kind of server listens on a socket. */
 function probe(socketPath: string): Promise<"engine" | "node" | "silent" | "closed"> {
-  // A node without an Engine asks every few seconds, and a request costs a hundred times more.
+  // Fast path: a node without an Engine probes every few seconds, and an HTTP request costs a hundred times more than this check.
   if (!existsSync(socketPath)) return Promise.resolve("closed");
   return new Promise((answer) => {
     const signal = AbortSignal.timeout(ENGINE_PROBE_MS);

@@ -11,7 +11,7 @@ import {
 import { isOwnDevice } from "../base/addresses.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 
-/** Shorter prefixes replace the default route, as with VPNs. */
+/** Routes with shorter prefixes are ignored: they merely override the default route, as with VPNs. */
 const PREFIX_LENGTH_MIN = 8;
 /** Flags of IPv6 routes that lead to no other machine: `RTF_REJECT`, `RTF_ANYCAST`, `RTF_LOCAL`. */
 const NO_WAY_OUT = 0x200 | 0x10_0000 | 0x8000_0000;

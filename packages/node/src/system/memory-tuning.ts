@@ -64,7 +64,7 @@ export function adaptHeapToLoad(
     const isBusy = busyMs > (isRelaxed ? 0 : HEAP_BUSY_MS);
     isRelaxed = isBusy || v8.getHeapStatistics().used_heap_size > HEAP_LARGE_BYTES;
     setFlags();
-    // No collection shows the end of the work.
+    // An idle process has no garbage collections, so a timer must detect the end of the work.
     clearTimeout(timer);
     if (isBusy) timer = setTimeout(check, HEAP_CHECK_MS).unref();
   };
@@ -80,7 +80,7 @@ export function lowerOomScore(file: string = OOM_SCORE_FILE): void {
   try {
     if (readOomScore(file) === 0) writeFileSync(file, String(OOM_SCORE_OF_NODE));
   } catch {
-    // It needs CAP_SYS_RESOURCE. Without that, the scores of the tasks are raised.
+    // Lowering the score needs CAP_SYS_RESOURCE. Without it, the tasks' scores are raised instead.
   }
 }
 

@@ -41,7 +41,7 @@ function excerptOf(body: string): string {
         ENTITIES[name.toLowerCase()] ?? String.fromCodePoint(Number(name.replace("#", "0"))),
     )
     .replaceAll(/\s+/g, " ")
-    // A task writes the page, and the next steps may be slow for a long text.
+    // Truncate first: the page is untrusted, and the following steps may be slow on long text.
     .slice(0, 4 * PAGE_EXCERPT_CHARS_MAX);
   const text = stripVTControlCharacters(visible)
     .replaceAll(/(:\/\/[^\s/:]*:)[^\s/]*@/g, "$1***@")

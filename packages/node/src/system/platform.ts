@@ -63,7 +63,7 @@ function createLoadMeter(): Machine["load"] {
   };
 }
 
-/** On Linux, `cpus()` blocks while it reads the frequency of each core. */
+/** Reads the cumulative CPU times. Prefers `/proc/stat`, because on Linux `cpus()` blocks while it reads each core's frequency. */
 async function processorTimes(): Promise<{ readonly idle: number; readonly total: number }> {
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const line = /^cpu +(.+)/.exec(await readFile("/proc/stat", "latin1").catch(() => ""))?.[1];

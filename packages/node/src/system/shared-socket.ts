@@ -29,7 +29,10 @@ export function shortName(path: string): string {
   return createHash("sha256").update(resolve(path)).digest("hex").slice(0, 8);
 }
 
-/** @throws the system's error. */
+/**
+ * Creates the shared socket folder if it is missing.
+ * @throws the system's error.
+ */
 export async function provideSharedFolder(): Promise<void> {
   // Whatever the umask is.
   if ((await mkdir(SHARED_FOLDER, { recursive: true })) !== undefined)

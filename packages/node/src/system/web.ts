@@ -4,7 +4,7 @@ import type { WebPort } from "../base/platform.ts";
 /** The real DNS and HTTP client. Only a leader with routes or alerts uses it, so its modules are loaded late. */
 export const systemWeb: WebPort = {
   resolve: async (host, signal) => {
-    // Not `lookup`: that takes a thread that the Raft log needs, and reads `/etc/hosts`, which no authority sees.
+    // Not `lookup`: that takes a thread that the Raft log needs, and reads `/etc/hosts`, which the CA does not see.
     const { Resolver } = await import("node:dns/promises");
     const resolver = new Resolver();
     signal.throwIfAborted();

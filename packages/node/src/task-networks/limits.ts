@@ -12,10 +12,10 @@ export const REQUESTS_DRAIN_MS_MAX = 10_000;
 /** Interval at which the connections of the task are counted in that time. */
 export const REQUESTS_DRAIN_CHECK_MS = 100;
 
-/** A node that leaves, or whose machine shuts down, serves routes for this time after its health check has begun to fail. Only if the check is in use. */
+/** How long a node that is leaving or shutting down keeps serving routes after its health check starts failing. Applies only if a load balancer has requested that check. */
 export const BALANCER_NOTICE_MS = 8_000;
 
-/** Time for which a task waits for the changes of this node's networks. Then its status has the reason, and it tries again. */
+/** How long a task waits for this node's pending network changes. After that, its status reports the reason, and it retries. */
 export const NETWORK_CHANGES_WAIT_MS = 20_000;
 
 /** Ports of other services for which a process gets variables without naming them in its spec. */
@@ -67,16 +67,16 @@ export const NOTICE_GAP_MS_PER_SENDER = 100;
 /** Time for which a node counts as one that has changed its notice lately. */
 export const NOTICE_SENDERS_WINDOW_MS = 60_000;
 
-/** Tasks in a notice that fits into a gossip message. Each node fetches a larger one from its owner. */
+/** Maximum tasks in a readiness notice that fits into a gossip message. Each node fetches a larger notice from its sender. */
 export const NOTICE_ENTRIES_ANNOUNCED_MAX = 102;
 
-/** Shortest time between such a larger notice and the next one. */
+/** Minimum time between a readiness notice that is too large for a gossip message and the next notice. */
 export const NOTICE_LARGE_GAP_MS = 2_000;
 
-/** Tasks that stay in a notice when the state has caught up, for nodes that have no manager. The oldest is dropped. */
+/** Maximum tasks that stay in a readiness notice after the replicated state has caught up with them, for nodes that reach no manager. The oldest is dropped. */
 export const NOTICE_PAST_ENTRIES_MAX = 32;
 
-/** Time without changes after which a notice drops all such tasks. */
+/** Time without changes after which a readiness notice drops all tasks that the replicated state has caught up with. */
 export const NOTICE_PAST_ENTRIES_MS = 600_000;
 
 /** MTU of networks on a node behind NAT. Clouds give interfaces jumbo frames, but their gateways carry 1,500 bytes. */
@@ -85,7 +85,7 @@ export const NAT_NETWORK_MTU_MAX = 1_450;
 /** Time for a task to respond to the check of a route, with all redirects. */
 export const ROUTE_CHECK_MS = 5_000;
 
-/** The redirects that such a check follows. */
+/** Maximum redirects that a route check follows. */
 export const ROUTE_CHECK_REDIRECTS_MAX = 5;
 
 /** The failing routes that a node reports to the managers. */
@@ -94,5 +94,5 @@ export const FAILING_ROUTES_MAX = 64;
 /** The characters that are read of an application's error page. Styles often come before the text. */
 export const PAGE_CHARS_MAX = 131_072;
 
-/** The characters that are shown of its text. */
+/** Maximum characters shown of an error page's text. */
 export const PAGE_EXCERPT_CHARS_MAX = 300;

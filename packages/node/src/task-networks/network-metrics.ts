@@ -68,7 +68,7 @@ export class NetworkMetrics {
   }
 }
 
-/** The kernel's counters by the name of the device. The file needs no disk. */
+/** Reads the kernel's counters by device name. A synchronous read is safe, because `/proc` involves no disk. */
 function readDevices(): Map<string, string[]> {
   const lines = readFileSync("/proc/net/dev", "latin1").split("\n");
   return new Map(

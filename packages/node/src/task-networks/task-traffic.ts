@@ -86,7 +86,7 @@ export class TaskTraffic {
   /** Call it with each event of the agent, also during its start. */
   agentChanged(event: AgentEvent): void {
     this.#readiness.agentChanged(event);
-    // A removed node learns of no further change of its routes.
+    // A removed node receives no more route updates, so fail its health check.
     if (event.type === "session:refused" && event.fatal) this.relay?.routing.setLeaving(true);
     else if (event.type === "session:opened") this.relay?.routing.setLeaving(this.#isWithdrawn);
   }

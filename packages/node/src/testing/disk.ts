@@ -157,7 +157,7 @@ function memoryFiles(
   };
 }
 
-/** A `FaultVfs` has one lock, and a recovery opens two logs. */
+/** Wraps the file system without locking, because a `FaultVfs` has only one lock and a recovery opens two logs. */
 function logFilesOn(files: Vfs): Vfs {
   return {
     makeDirectory: (path) => files.makeDirectory(path),

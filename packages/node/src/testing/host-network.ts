@@ -71,7 +71,7 @@ export class NetworkTables {
   }
 
   #open(process: SimulatedProcess): HostNetwork {
-    // Only the process knew them.
+    // Lost hosts are state of the process, so a new process starts with none.
     this.lostHosts.clear();
     return {
       capabilities: { overlay: true, mtu: MTU, encryption: { publicKey: this.wireGuardKey } },

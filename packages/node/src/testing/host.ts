@@ -161,12 +161,12 @@ export class SimulatedHost {
     return this.#running().api.ports.swarm;
   }
 
-  /** The running node's inner parts, for checks. They can change in any release. */
   /** Reaches tasks on any node, as the Engine API of this manager does. */
   get taskAccess(): EnginePorts["tasks"] {
     return this.#running().api.ports.tasks;
   }
 
+  /** The running node's internals, for assertions. They can change in any release. */
   get member(): Member | undefined {
     return this.#node?.state.member;
   }

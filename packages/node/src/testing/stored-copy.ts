@@ -1,4 +1,4 @@
-// What a simulated store holds: its whole copy, and the recovery points before it.
+// What a simulated copy store holds: its latest complete copy, and the recovery points before it.
 import { TaskAccessError } from "@waggle/swarm-state";
 import type { CopyResult, StoreHistory, VolumePoint } from "@waggle/swarm-state";
 

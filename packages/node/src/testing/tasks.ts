@@ -139,7 +139,7 @@ export class SimulatedTasks {
     return this.#engineOutages > 0;
   }
 
-  /** Removes the containers that do not run, as `docker system prune` does. With `volumes`, it then removes those without a container. */
+  /** Removes the containers that do not run, as `docker system prune` does. With `volumes`, it then removes the volumes that no container uses. */
   prune({ volumes = false }: { readonly volumes?: boolean } = {}): void {
     const running = this.running();
     for (const task of this.#prepared.values())
@@ -148,7 +148,7 @@ export class SimulatedTasks {
     if (volumes) this.volumes.prune(used.map(({ name }) => name));
   }
 
-  /** One for processes and one for containers. Neither runs a program. */
+  /** Creates the simulated process and container executors. Neither runs a real program. */
   executors(agent: AgentSide): readonly Executor[] {
     this.#files = undefined;
     this.#artifacts = agent.artifacts;

@@ -39,7 +39,7 @@ export class VirtualTime {
     return new Promise((resolve) => this.setTimer(delayMs, resolve));
   }
 
-  /** No time passes until real work has ended. Its result arrives as an event, so always at the same point of a run. */
+  /** Awaits real asynchronous work while virtual time stands still. The result arrives as a scheduled event, which keeps the run deterministic. */
   waitFor<T>(work: Promise<T>): Promise<T> {
     this.#loading.push(work.catch(() => undefined));
     return this.sleep(0).then(() => work);

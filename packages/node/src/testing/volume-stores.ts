@@ -56,11 +56,11 @@ export interface StoreHost {
   setAside: (...call: Parameters<VolumeCopies["setAside"]>) => void;
 }
 
-/** The stores of one host. They survive its crashes, and a prune. */
+/** The copy stores of one host. They survive its crashes, and a prune. */
 export class SimulatedStores {
-  /** The whole copies by the id of their store. */
+  /** The latest complete copy of each copy store, by store id. */
   readonly copies: Map<string, StoredFiles> = new Map<string, StoredFiles>();
-  /** How many earlier points of each store fit on the disk. The store gives up older ones. */
+  /** How many earlier recovery points of each copy store fit on the disk. Older ones are evicted. */
   roomForPoints = Infinity;
   /** The pause that a copy of a volume in use needs. */
   pauseMs = 10;
@@ -93,7 +93,7 @@ export class SimulatedStores {
     if (point !== undefined) point.damage ??= "unnoticed";
   }
 
-  /** Whether the containers of this volume are paused until the other copies of a moment are. */
+  /** Whether this volume's containers are paused, waiting for the other copies of the same coordinated snapshot to pause theirs. */
   isPaused(name: string): boolean {
     return [...this.#paused].some((names) => names.includes(name));
   }

@@ -65,7 +65,7 @@ export class SimulatedVolumes {
   readonly stores: SimulatedStores;
   /** Set it to `false`, and restart the node, to simulate a release without recovery points. */
   knowsPoints = true;
-  /** Likewise, for a release whose points cannot move to another node. */
+  /** Set it to `false`, and restart the node, to simulate a release whose recovery points cannot move to another node. */
   knowsTransfers = true;
   /** Set it to simulate a node that copies through its Engine, and so writes straight into a volume. */
   obstacle: string | undefined = undefined;
@@ -288,7 +288,7 @@ export class SimulatedVolumes {
   }
 }
 
-/** A node of an earlier release ignores the members that it does not know. */
+/** Simulates a node of an earlier release, which ignores the request fields that it does not know. */
 function withoutPoints(copies: VolumeCopies): VolumeCopies {
   const unknown = { keepMs: undefined, name: undefined, restored: undefined };
   return {

@@ -1,7 +1,7 @@
 import type { Agent } from "@waggle/swarm-agent";
 import { byLabel, counter, type MetricFamily, gauge } from "../base/metrics-registry.ts";
 
-/** Subscribes to the agent. Call it as soon as the agent has started, before it has a session. */
+/** Creates the agent's metrics. Call it as soon as the agent has started, before it has a session. */
 export function agentMetrics(
   agent: Pick<Agent, "subscribe" | "taskStatuses" | "aloneSinceMs">,
 ): MetricFamily[] {

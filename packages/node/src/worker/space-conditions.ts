@@ -89,7 +89,7 @@ export class SpaceConditions {
   }
 }
 
-/** The subject has the level, so that a full disk causes a further alert after the warning. */
+/** Builds a disk's condition. Its subject includes the level, so that a full disk triggers another alert after the warning. */
 function conditionOf(mountPoint: string, { level, text }: Trouble): NodeCondition {
   return {
     kind: "space",

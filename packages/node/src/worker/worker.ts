@@ -70,13 +70,13 @@ export async function startAgent(options: StartAgentOptions): Promise<Agent> {
       runId: options.runId,
       ...options.managerPorts(),
       ...containerNetworks.describeHost(),
-      // The swarm relies on it, so it must survive a crash.
+      // Report the persisted identity, because the managers rely on this report and it must still hold after a crash.
       tls: options.usesCertificates ? describeTls(identity.stored) : undefined,
       conditions: options.conditions.all(),
       failingRoutes: options.relay.routing.failingRoutes,
     }),
     onTrust: (trust, { isFirst }) => {
-      // Any worker can respond to a session with the shared key. A manager has its own state to rely on.
+      // With the shared key, any worker could impersonate a manager in a session. So a manager that still has that key trusts only its own state.
       const { manager, nodeKey } = identity.current;
       if (manager === undefined || nodeKey === undefined)
         identity.adoptTrust(trust, { isLatest: isFirst });
@@ -140,7 +140,7 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     ...context,
     nodeId: node.nodeId,
     address,
-    // Autolock encrypts the listen address.
+    // The real listen address is unknown, because it is in the encrypted part of the identity.
     localAddress: await resolveLocalAddress(
       { ...node, listenAddress: "0.0.0.0:0" },
       context.platform.network,

@@ -15,7 +15,7 @@ import { createSilentLogger } from "../support/silent-logger.ts";
 
 const LOG_KEY = new Uint8Array(32).fill(1);
 
-/** Returns whether a handler closes inbound connections at once. */
+/** Returns whether a handler closes inbound connections immediately. */
 function refuses(handler: (connection: Connection) => void): boolean {
   let isRefused = false;
   const silence = { next: () => new Promise(() => undefined) };

@@ -25,7 +25,7 @@ export interface Message {
   readonly ended: readonly Listed[];
 }
 
-/** Records alerts and signs of life. Checks that each alert begins and ends in turn, and that only the last message is repeated. */
+/** Records alerts and heartbeats. Checks that the start and end of each alert alternate, and that only the last message is repeated. */
 export class AlertReceiver {
   /** Without repetitions. */
   readonly messages: Message[] = [];
@@ -72,7 +72,7 @@ interface Options {
   readonly count: (what: string) => void;
 }
 
-/** In a swarm at rest, a service cannot run for a while. The leader may crash meanwhile. Returns what went wrong. */
+/** In an idle swarm, a service cannot run for a while. The leader may crash meanwhile. Returns what went wrong. */
 export async function checkLastingProblem(options: Options): Promise<string | undefined> {
   const { swarm, random, receiver, count } = options;
   const until = async (isTrue: () => boolean): Promise<boolean> => {

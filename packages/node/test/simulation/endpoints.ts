@@ -16,7 +16,7 @@ export function findEndpointDifference(swarm: SimulatedSwarm, view: View): strin
   return undefined;
 }
 
-/** A swarm that encrypts has no other network on any host. Each host has the present keys of its peers. */
+/** A swarm that encrypts has no other network on any host. Each host has the current keys of its peers. */
 function findEncryptionGap(
   swarm: SimulatedSwarm,
   view: View,

@@ -5,7 +5,7 @@ import type { AlertReceiver } from "./alert-receiver.ts";
 /** The longest time from a change of the disk until its message. */
 const POSTED_MS = 240_000;
 
-/** In a swarm at rest, a disk fills up or hangs for a while. Returns what went wrong. */
+/** In an idle swarm, a disk fills up or hangs for a while. Returns what went wrong. */
 export async function checkFillingDisk(
   swarm: SimulatedSwarm,
   receiver: AlertReceiver,

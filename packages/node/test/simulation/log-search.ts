@@ -4,7 +4,7 @@ import type { SimulatedSwarm } from "../../src/testing/index.ts";
 /** The share of runs with a search. */
 const SHARE = 0.25;
 
-/** At rest, each node that runs answers a search. Simulated tasks have no output, so it finds no line. */
+/** In an idle swarm, each running node responds to a search. Simulated tasks have no output, so it finds no line. */
 export async function findMissingLogs(
   swarm: SimulatedSwarm,
   random: Random,

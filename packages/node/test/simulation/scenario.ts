@@ -179,7 +179,7 @@ export class Scenario {
   }
 }
 
-/** Starts a swarm for the present test. The test fails if the checker of the state finds a violation. */
+/** Starts a swarm for the current test. The test fails if the checker of the state finds a violation. */
 export async function startScenario(
   managers: number,
   workers: number,

@@ -79,7 +79,7 @@ function drawMode(random: Random, type: ServiceMode["type"]): ServiceMode {
   }
 }
 
-/** With `isLarge`, a node has no room for both the old and the new task. */
+/** With `isLarge`, a node has no capacity for both the old and the new task. */
 function drawUpdate(random: Random, isLarge: boolean): UpdateConfig {
   return {
     ...DEFAULT_UPDATE_CONFIG,
@@ -125,7 +125,7 @@ export function scaled(spec: ServiceSpec, random: Random): ServiceSpec {
   const mode = drawMode(random, spec.mode.type);
   if (mode.type !== "replicated-job" || spec.mode.type !== "replicated-job")
     return { ...spec, mode };
-  // Active tasks of a job go on when fewer are allowed, which the checker does not follow.
+  // Active tasks of a job continue when fewer are allowed, which the checker does not follow.
   return { ...spec, mode: { ...mode, maxConcurrent: spec.mode.maxConcurrent } };
 }
 

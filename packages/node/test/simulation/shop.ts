@@ -21,7 +21,7 @@ export const CACHE = "shop_cache";
 export const MEMBERS = ["shop_kv1", "shop_kv2", "shop_kv3"];
 export const SEED = "shop_seed";
 export const MIGRATION = "shop_api-pre-start-1";
-/** The replicas of the API use it at once. Each other volume has one writer. */
+/** The replicas of the API use it concurrently. Each other volume has one writer. */
 export const SHARED_VOLUME = "shop_uploads";
 
 /** One revision of the stack. */

@@ -221,7 +221,7 @@ class Run {
     standbys.isOutdated = true;
     const parts = { swarm: this.#swarm, administrator: this.#administrator, count: this.#count };
     await loseManagers({ ...parts, ledger, random: this.#random.fork("disaster") });
-    // A user who chose a copy at once would hide a task that starts on the older one.
+    // A user who chose a copy immediately would hide a task that starts on the older one.
     await this.#advance(UNATTENDED_MS);
     await this.#converge();
   }
@@ -279,7 +279,7 @@ class Run {
   }
 
   /**
-   * Users mend what keeps services from running, until all of them run. Before they have nothing left to mend, and all
+   * Users fix what keeps services from running, until all of them run. Before they have nothing left to fix, and all
    * requests are answered, the swarm will still change.
    */
   async #converge(): Promise<void> {

@@ -30,7 +30,10 @@ export function lock(text: string, key: string): string {
   return Buffer.concat([nonce, sealed]).toString("base64");
 }
 
-/** @throws NodeError `wrong-key` */
+/**
+ * Decrypts a text with the unlock key.
+ * @throws NodeError `wrong-key`
+ */
 export function unlock(locked: string, key: string): string {
   const bytes = Buffer.from(locked, "base64");
   const nonce = bytes.subarray(0, NONCE_BYTES);

@@ -106,7 +106,7 @@ export async function addChecksum(
     const text = await disk.read(join(directory, FILE_NAME));
     if (!text.includes('"checksum"')) await writeIdentity(disk, directory, identity);
   } catch {
-    // The next change of the identity adds it.
+    // The next write of the identity adds the checksum.
   }
 }
 

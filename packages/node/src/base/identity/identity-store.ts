@@ -62,7 +62,7 @@ export class IdentityStore {
 
   /**
    * Adopts the trust bundle unless it is older than the current one.
-   * @param options - `isLatest`: the leader has confirmed it. A worker then takes it anyway: the swarm may be restored from a
+   * @param options - `isLatest`: the leader has confirmed the bundle. A worker then adopts even an older one, because the swarm may have been restored from a
    * backup.
    */
   adoptTrust(trust: Trust, { isLatest = false }: { readonly isLatest?: boolean } = {}): void {
@@ -73,7 +73,7 @@ export class IdentityStore {
     else void this.update({ trust });
   }
 
-  /** Resolves when all writes have ended. One that has failed is not repeated. */
+  /** Waits for pending writes, and cancels the retry of a failed one. */
   async flush(): Promise<void> {
     await this.#writing;
     this.#cancelRetry?.();

@@ -24,7 +24,7 @@ export const knownManagersSchema = z.array(knownManager).max(1_000);
 export const grantSchema = z.object({ trust, certificate: certificate.optional() });
 
 export const identitySchema = z.object({
-  /** 1 while the node has `nodeKey`: earlier releases can read such a file. */
+  /** The format version. It is 1 while the node has `nodeKey`, so that earlier releases can read the file. */
   version: z.literal([1, 2]),
   nodeId: z.string().regex(/^[0-9a-z]{25}$/),
   /** The key that all nodes of earlier releases share. Deleted when the swarm has changed to certificates. */

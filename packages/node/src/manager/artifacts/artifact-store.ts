@@ -152,7 +152,7 @@ export class ArtifactStore implements ArtifactsPort {
     );
   }
 
-  /** Stores a small packed upload, from which the other managers rebuild its blob. No artifact references it, so it stays for a day. */
+  /** Stores a small delta upload as a blob of its own, from which the other managers rebuild the full blob. No artifact references it, so it is deleted after a day. */
   async #storeDelta(
     { size }: BlobReference,
     { artifacts, delta }: DeltaBases,

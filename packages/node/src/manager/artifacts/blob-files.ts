@@ -40,7 +40,7 @@ export class BlobFiles {
     return names.map((name) => `sha256:${name}`).filter(isDigest);
   }
 
-  /** Undefined if there is no such file. */
+  /** Returns a blob's size, or `undefined` if there is no such file. */
   async sizeOf(digest: string): Promise<number | undefined> {
     const file = await this.#vfs.open(this.#pathOf(digest), "read").catch(unlessMissing);
     if (file === undefined) return undefined;
@@ -86,7 +86,10 @@ export class BlobFiles {
     return isDamaged;
   }
 
-  /** @throws NodeError `invalid-argument` for other content, `unavailable` if the disk is full. No file is left then. */
+  /**
+   * Verifies and stores a blob.
+   * @throws NodeError `invalid-argument` if the content does not match the digest, `unavailable` if the disk is full. No file is left then.
+   */
   write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
     return this.writeChecked(blob, checked(blob, content));
   }

@@ -1,4 +1,4 @@
-// The base artifacts of a packed (delta) upload. Offsets refer to the concatenation of their blobs, in the order of the state.
+// The base artifacts of a packed (delta) upload. Offsets refer to the concatenation of their blobs, in the order in which the state lists them.
 import {
   applyDelta,
   decodeBlocks,
@@ -61,7 +61,7 @@ export class DeltaBases {
   }
 
   async *#keeping(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    // Only its filled pages take memory.
+    // The buffer is uninitialized, so only the pages that are written use memory.
     const kept = Buffer.allocUnsafe(DELTA_BYTES_MAX);
     let bytes = 0;
     for await (const chunk of packed) {
@@ -101,7 +101,7 @@ export class DeltaBases {
 
   async #readFrom(start: number): Promise<Chunk> {
     const blob = this.#blobs.find(({ position, size }) => start < position + size);
-    // A chunk lives so long that only a full collection would free its buffer.
+    // Reuse the evicted chunk's buffer: chunks live so long that only a full garbage collection would free it.
     const oldest = this.#chunks.length < BASE_CHUNKS_MAX ? undefined : this.#chunks.pop();
     const buffer = oldest?.buffer ?? Buffer.allocUnsafe(BLOB_CHUNK_BYTES);
     const bytes = blob && (await this.#files.readAt(blob, start - blob.position, buffer));

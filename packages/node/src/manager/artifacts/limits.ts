@@ -4,7 +4,7 @@ export const STORE_RESERVE_BYTES = 1_000_000_000;
 /** Bytes of a blob between two syncs. The Raft log may have to wait for all that the disk has not written yet. */
 export const BLOB_SYNC_BYTES: number = 16 * 1024 * 1024;
 
-/** Bytes from which other managers copy a blob right after its upload. For smaller ones, asking them costs more than it saves. */
+/** Minimum size of a blob that other managers replicate right after its upload. For smaller blobs, the request costs more than it saves. */
 export const EARLY_COPY_BYTES_MIN: number = 1024 * 1024;
 
 /** Bytes of a packed upload that a manager keeps in memory, to pass it on. After a larger one, the others copy the whole blob. */
@@ -28,7 +28,7 @@ export const BLOB_VERIFY_MS: number = 7 * 24 * 3_600_000;
 /** Interval in which a manager compares all its files with the state. */
 export const STORE_CHECK_INTERVAL_MS = 600_000;
 
-/** Delay before it tries again to fetch what it lacks. */
+/** Delay before a manager retries fetching missing blobs. */
 export const STORE_RETRY_MS = 10_000;
 
 /** Time in which a majority of the managers must copy an upload. */

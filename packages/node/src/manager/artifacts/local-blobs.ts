@@ -24,13 +24,13 @@ interface BlobUse {
   readonly catchUp: () => Promise<unknown>;
 }
 
-/** Monotonic times. A restart begins them anew, which only delays a deletion or a check. */
+/** When a blob was last wanted and last verified, in monotonic time. A restart resets both, which only delays a deletion or a check. */
 interface BlobTimes {
   wantedAtMs: number;
   verifiedAtMs: number;
 }
 
-/** Fetches, checks and deletes this manager's blobs. Callers that want the same work share it. */
+/** Fetches, checks and deletes this manager's blobs. Concurrent fetches or checks of the same blob are deduplicated. */
 export class LocalBlobs implements BlobReplica {
   readonly nodeId: string;
   readonly #options: OwnBlobsOptions;

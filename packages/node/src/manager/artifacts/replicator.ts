@@ -71,7 +71,7 @@ export class ArtifactReplicator {
     this.#queue = new WorkQueue(reconciler, {
       store,
       clock: queueClock(clock),
-      // The failures of artifacts become a condition.
+      // Failures of artifact keys are reported as a node condition instead of being logged.
       onFailure: ({ key, error, count }) => {
         if (key === DISK_SPACE_KEY && count === 1) warn(error);
       },
@@ -106,7 +106,7 @@ export class ArtifactReplicator {
       if (holders().includes(nodeId))
         await control.updateArtifact({ digest, nodeId, hasBlobs: false });
       const sources = others().filter((other) => holders().includes(other.nodeId));
-      // The artifact is lost. Explanations report that, and the next upload changes the artifact.
+      // No manager has the blobs. `swarm-node explain` reports that, and a new upload updates the artifact, which queues it again.
       if (sources.length === 0) return;
       await own.fetch(missing, sources).catch((cause: unknown) => {
         throw new CopyError(messageOf(cause), { cause });

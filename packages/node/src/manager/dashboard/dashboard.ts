@@ -63,7 +63,7 @@ export async function openDashboard(options: DashboardOptions): Promise<Dashboar
     },
     close: async () => {
       unsubscribe();
-      // On Node 20.8, `close` returns nothing.
+      // Not chained, because `close` does not return the server on Node 20.8.
       const closed = once(server, "close");
       server.close();
       server.closeAllConnections();

@@ -23,7 +23,7 @@ export function createHttpsDashboard(
     createAuthenticator: () => createUserAuthenticator(options),
     onAuthorized: (socket) => authenticate.get(socket)?.(),
   });
-  // Node starts to check the time limits at this event.
+  // Node's HTTP server starts enforcing its timeouts on this event, and this server never listens itself.
   server.emit("listening");
   const contexts = new WeakMap<KeyedCertificate, SecureContext>();
   return {

@@ -167,7 +167,7 @@ export class LiveStream {
     this.#write({ type: "leader", nodeId: this.#options.manager.leaderId() ?? "" });
   }
 
-  /** Resolves when the connection takes more. Rejects when the stream has ended. */
+  /** Sends a message, and waits for the connection to drain if necessary. Rejects if the stream has ended. */
   async #send(message: LiveMessage): Promise<void> {
     const { signal } = this.#ended;
     signal.throwIfAborted();

@@ -107,7 +107,7 @@ export interface ChangeRow {
   /** Unix microseconds. */
   readonly timeUs: number;
   readonly text: string;
-  /** Absent if the managers made it, or an administrator without a user. */
+  /** The user who made the change. Absent for the managers' own changes, and for an administrator who is not signed in as a user. */
   readonly user?: string | undefined;
   /** The object that changed. */
   readonly kind: string;

@@ -63,7 +63,7 @@ function textOf({ type, action, attributes }: SwarmEvent): string | undefined {
   const subject = type === "service" || type === "node" ? name : `The ${type} ${name}`;
   const change = changeText(attributes);
   if (change !== undefined) return `${subject} ${change}`;
-  // The managers update objects all the time, and create those of a stack.
+  // Hide routine events: the managers constantly update objects, and create a stack's networks, secrets and configs.
   const matters =
     user !== undefined || (action !== "update" && ["service", "node", "stack"].includes(type));
   return matters ? `${subject} was ${done}` : undefined;

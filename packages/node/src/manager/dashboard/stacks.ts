@@ -54,7 +54,7 @@ export async function readStorage(store: Store, serviceId: string): Promise<Stor
   return { volumes, secrets: files("secrets"), configs: files("configs") };
 }
 
-/** Only tasks have the result of a template, such as `data-{{.Task.Slot}}`, and the volumes of an image. */
+/** The names of a service's volumes. Templated names, such as `data-{{.Task.Slot}}`, and volumes declared by the image are read from its tasks. */
 function volumesOf(view: View, { id, spec }: Service): string[] {
   const { mounts = [] } = spec.task.container;
   const sources = mounts

@@ -9,7 +9,7 @@ import type { AuthenticatedClient } from "./authenticator.ts";
  * So one response carries the output, and further requests carry the input.
  */
 export class Terminals {
-  /** By the id of the exec. Each has a connection of a browser, which limits their number. */
+  /** Open terminals by exec id. Each occupies a browser connection, so the connection limit bounds this map. */
   readonly #open = new Map<
     string,
     { readonly terminal: Duplex; readonly user: string | undefined }

@@ -47,7 +47,7 @@ export function isSameToken(given: string, token: string): boolean {
   return timingSafeEqual(hash(given), hash(token));
 }
 
-/** Shows that this process knows the token. It names the server, so another process cannot pass it on as its own. */
+/** Computes the proof that this process knows the token. It covers the node id and port, so another process cannot relay it as its own. */
 export function proofOf(token: string, nonce: string, { nodeId, port }: Server): string {
   return createHmac("sha256", token).update(`${nonce} ${nodeId} ${port}`).digest("base64");
 }

@@ -6,7 +6,7 @@ import {
   type MetricSample,
 } from "../../base/metrics-registry.ts";
 
-/** A run above 50 ms delays heartbeats and requests. */
+/** Histogram buckets for planner runs. A run above 50 ms delays heartbeats and requests. */
 const RUN_SECONDS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5];
 
 /** Records the runs of planners while this manager is the leader. */

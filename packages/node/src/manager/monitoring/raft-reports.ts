@@ -12,7 +12,7 @@ export interface RaftReportResult {
   readonly Error: string;
 }
 
-/** Asks other managers for their reports. It has its own connections, so it never closes one with a forwarded write. */
+/** Fetches other managers' Raft reports. It uses dedicated connections, so that closing one never interrupts a forwarded write. */
 export class RaftReports {
   readonly #clients = new Map<number, RpcClient>();
   readonly #clock: Clock;
@@ -23,7 +23,7 @@ export class RaftReports {
     this.#dial = dial;
   }
 
-  /** Never rejects. */
+  /** Fetches one manager's report. Never rejects. */
   async ask(raftId: number): Promise<RaftReportResult> {
     const client =
       this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);

@@ -11,8 +11,7 @@ import { openLog } from "./open-log.ts";
 const ENCRYPTED_FOLDER = "raft-0";
 
 /**
- * Replaces the unencrypted log of the first release with an encrypted copy. Writing the identity is the only step that takes
- * effect, so a crash leaves one of the two in use.
+ * Replaces the unencrypted log of the first release with an encrypted copy. Writing the identity is the commit point, so after a crash either the old or the new log is in use.
  */
 export async function encryptLog(
   { dataDirectory, platform, logger }: Pick<NodeContext, "dataDirectory" | "platform" | "logger">,

@@ -38,9 +38,9 @@ export async function findLaterLog(
       return { manager, ...(await calls.getLogPosition(null)) };
     }),
   );
-  // The others are down, or have an earlier release.
+  // Managers whose call failed are down, or run an earlier release.
   const known = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-  // Of equal logs, this one stays first.
+  // The sort is stable, so this manager wins a tie.
   const all = [{ ...own, manager: undefined }, ...known];
   return all.sort((a, b) => b.term - a.term || b.index - a.index)[0]?.manager;
 }

@@ -14,7 +14,11 @@ export interface UserPortContext {
   readonly host: Host;
 }
 
-/** @param typed - The value of `option`. @throws NodeError `invalid-argument` */
+/**
+ * Resolves the listen address of a user port.
+ * @param typed - The value of `option`.
+ * @throws NodeError `invalid-argument`
+ */
 export async function resolveUserListenAddress(
   { identity, host }: UserPortContext,
   typed: string,

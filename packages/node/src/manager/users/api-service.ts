@@ -40,16 +40,13 @@ export function hashSecret(secret: string): string {
   return createHash("sha256").update(secret).digest("hex");
 }
 
-/**
- * Serves the Engine API to clients with the key of a user. The handshake proves that a client has the key of its certificate;
- * the rest of that certificate means nothing. Other clients get one response, and may accept an invitation with it.
- */
+/** Serves the Engine API to clients that have a user's key. The TLS handshake proves possession of the key; the rest of the client certificate is ignored. Any other client may send one request, which can only accept an invitation. */
 export function createApiService(options: ApiServiceOptions): TlsService {
   const refused = new WeakMap<Socket, Refused>();
   const others = createServer({ maxHeaderSize: UNAUTHENTICATED_HEADER_BYTES_MAX });
   others.on("request", (request, response) => {
     const connection = refused.get(request.socket);
-    // A client may send many requests simultaneously.
+    // Only the first request is served. A client may have pipelined more.
     if (connection === undefined) return void request.socket.destroy();
     refused.delete(request.socket);
     response.setHeader("Connection", "close");
@@ -102,7 +99,7 @@ async function serveUser(
   api.serveConnection(socket, () => sessions.callerOf(credential));
 }
 
-/** Resolves if the request has accepted an invitation. */
+/** Handles the one request of an unauthenticated client. Resolves if it accepts an invitation, and rejects otherwise. */
 async function answerRefused(
   { method, url, headers, socket }: IncomingMessage,
   { keyHash, reason }: Refused,

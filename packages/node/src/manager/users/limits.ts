@@ -14,7 +14,7 @@ export const UNAUTHENTICATED_HEADER_BYTES_MAX = 8_192;
 export const SESSIONS_PER_USER_MAX = 256;
 /** Time for a quorum to confirm that a manager's users are up to date. Then requests are refused, and streams are closed. */
 export const CONFIRM_TIMEOUT_MS = 5_000;
-/** How often a manager with connected users asks for that confirmation. */
+/** Interval at which a manager with connected users confirms that it still has a quorum. */
 export const CONFIRM_INTERVAL_MS = 1_000;
 /** Time without data after which TCP checks that a client is still there. */
 export const KEEP_ALIVE_MS = 30_000;
@@ -22,7 +22,7 @@ export const KEEP_ALIVE_MS = 30_000;
 export const PORT_CHECK_INTERVAL_MS = 5_000;
 /** Validity of a port's certificate: 90 days. It is replaced after half of that. */
 export const PORT_CERTIFICATE_MS: number = 90 * 86_400_000;
-/** Time for which an invitation waits until all managers have opened their ports. It then names those that have. */
+/** How long creating an invitation waits for all managers to open their user ports. After that, it lists only the open ones. */
 export const PORTS_WAIT_MS = 5_000;
 /** Managers that an invitation names. Others are left out. */
 export const INVITATION_ADDRESSES_MAX = 9;

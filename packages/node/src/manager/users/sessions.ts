@@ -29,7 +29,7 @@ const NO_QUORUM =
   "this manager cannot reach a majority of the managers, so it cannot check users. Nothing changed. Try again, or use another manager";
 
 /**
- * Looks up the user of each request, and closes what a user has open when the user loses a right. A manager without a quorum may
+ * Looks up the user of each request, and closes a user's connections when the user loses a permission. A manager without a quorum may
  * have missed a removal, so it serves no user.
  */
 export class UserSessions {
@@ -53,7 +53,10 @@ export class UserSessions {
     return this.#manager.store.view();
   }
 
-  /** @throws EngineApiError 401, 503 */
+  /**
+   * Resolves a credential to its user, after confirming the quorum.
+   * @throws EngineApiError 401, 503
+   */
   async callerOf(credential: Credential): Promise<Caller> {
     return requireCaller(await this.confirmedView(), credential);
   }

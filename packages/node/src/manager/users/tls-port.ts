@@ -30,7 +30,7 @@ export async function openTlsPort(
   createService: (port: number) => TlsService,
   clock: Clock,
 ): Promise<TlsPort> {
-  // `docker exec` closes its side at the end of the input.
+  // Allow half-open connections, because `docker exec` closes its write side at the end of stdin.
   const tcp = createServer({
     allowHalfOpen: true,
     noDelay: true,
@@ -43,7 +43,7 @@ export async function openTlsPort(
   const { port } = tcp.address() as AddressInfo;
   const service = createService(port);
   const gate = new HandshakeLimiter(clock);
-  /** By {@link endsOf}, because Node does not expose the TCP socket of a TLS socket. */
+  /** Open connections, keyed by {@link endsOf}, because Node does not expose the TCP socket of a TLS socket. */
   const open = new Map<
     string,
     { readonly socket: Socket; readonly admission: PendingConnection }

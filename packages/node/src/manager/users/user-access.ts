@@ -28,7 +28,7 @@ function inviteWith(manager: SessionSource, clock: Clock): UsersPort["invite"] {
     const secret = createJoinSecret();
     const user = await store(hashSecret(secret));
     const view = (): View => manager.store.view();
-    // The ports open with the first user.
+    // Wait for the managers' user ports, which open only once the first user exists.
     const isReady = (): boolean => view().index >= user.version && haveAllReported(view());
     for (let waitedMs = 0; waitedMs < PORTS_WAIT_MS && !isReady(); waitedMs += POLL_MS)
       await sleep(clock, POLL_MS);
@@ -65,7 +65,7 @@ export interface UserAccess extends UsersPort {
   close(): Promise<void>;
 }
 
-/** Follows the users of the manager's state. Problems become conditions of the node. */
+/** Starts remote user access, whose ports are open while the swarm has users. Problems are reported as node conditions. */
 export function startUserAccess(options: UserAccessOptions): UserAccess {
   const { context, settings, identity, manager, onChanged } = options;
   const { dashboard, logger } = context;

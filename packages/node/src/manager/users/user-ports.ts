@@ -101,7 +101,7 @@ export class UserPorts {
     this.#certified = "";
   }
 
-  /** Returns the problems. */
+  /** Opens all wanted ports. Returns an error message for each one that failed. */
   async #openAll(authority: Authority): Promise<string[]> {
     const { wanted, machine, clock } = this.#options;
     const problems: string[] = [];
@@ -131,7 +131,7 @@ export class UserPorts {
     const certified = JSON.stringify([authority.certificate, names, listening, period]);
     if (certified === this.#certified) return;
     const key = issueHostCertificate(authority, names, { nowMs, validityMs: PORT_CERTIFICATE_MS });
-    // An invitation has only the fingerprint of the CA.
+    // Include the CA certificate in the chain, because an invitation contains only its fingerprint.
     const certificate = key.certificate + authority.certificate;
     for (const port of this.#open.values()) port.useKey({ ...key, certificate });
     this.#certified = certified;

@@ -9,7 +9,7 @@ import {
   readAddressRecord,
 } from "../../peer/network/address-record.ts";
 
-/** The address that the node may take in place of its lost one. Few nodes ever need this code. */
+/** Finds the address that the node may adopt in place of its lost one. The code is loaded lazily, because few nodes ever need it. */
 export async function findReplacementAddress(
   context: NodeContext,
   lost: AddressRecord,

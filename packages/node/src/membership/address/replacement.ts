@@ -20,7 +20,7 @@ export function replacementAddressOf(
   const present = addressesOn(interfaceName, addressesLike(lost, host));
   const [added, ...more] = present.filter((address) => !others.includes(address));
   if (isDemanded || added === undefined || more.length > 0) return undefined;
-  // Otherwise the new address may replace another one, and the node's own may only be late.
+  // If another address of the interface is gone too, the new one may be its replacement, and the node's own may still come back.
   if (!others.every((address) => present.includes(address))) return undefined;
   // A public address would expose traffic that is not encrypted, and a private one is out of reach for nodes elsewhere.
   return isPublicAddress(added) === isPublicAddress(lost) ? added : undefined;

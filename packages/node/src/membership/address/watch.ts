@@ -62,7 +62,7 @@ export class AddressWatch {
   async #check(): Promise<void> {
     const { addresses } = this.#options;
     const { network } = this.#context.platform;
-    // Each list of the interfaces takes several system calls.
+    // List the interfaces once, because each listing takes several system calls.
     const listed = network.addresses();
     const host = { ...network, addresses: () => listed };
     if (this.#record !== undefined && isLost(this.#record, addresses, host)) {
@@ -80,7 +80,7 @@ export class AddressWatch {
     const before = this.#successor;
     const host = (this.#successor = await findReplacementAddress(this.#context, lost));
     if (host === undefined || host !== before) return;
-    // The member must not stop unless it can start again, which takes the port and the disk.
+    // Before stopping the member, check that it can start again: the port must be free and the disk writable.
     const listen = parseAddress(this.#options.addresses.listenAddress);
     if (listen.host === lost.address)
       await assertCanListen(this.#context.platform.network, { ...listen, host });

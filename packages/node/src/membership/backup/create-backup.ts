@@ -32,7 +32,7 @@ export async function createBackup(
         " that: name a key file with --key-file. It is created if it does not exist.",
     );
   }
-  // The keys of this machine's disk stay here.
+  // Omit the log key and the unlock key, which protect only this machine's disk.
   const { raftId, swarmSecret, formerRaftIds } = keys;
   const identity = encodeIdentity({
     ...member.identity,

@@ -45,7 +45,7 @@ interface LoadedBackup {
 
 /**
  * Makes this node the only manager of the backup's swarm. It takes the id and the certificate of the manager that made the
- * backup, so that the workers accept it. Writing the identity file is the restore: a crash before it leaves an empty node.
+ * backup, so that the workers accept it. Writing the identity file is the commit point: a crash before it leaves an empty node.
  * @throws NodeError; nothing changed then, except that blobs may wait for the next attempt.
  */
 export async function restoreBackup(

@@ -19,7 +19,7 @@ import { firstAddress, followName } from "./advertised-address.ts";
 import { LoadExchange } from "./load-exchange.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
 
-/** As `Silence` defines them. */
+/** The thresholds for a silence and a long silence; see `Silence`. */
 const SILENCE_MS = 2_000;
 const LONG_SILENCE_MS = 10_000;
 
@@ -90,8 +90,7 @@ async function keepJoined(
 }
 
 /**
- * Settings of the swarm's gossip. It detects failures faster than the default: a verdict only takes traffic away,
- * which can be undone. When idle, a node of a small swarm probes its successor each second, and another member every 5 s.
+ * Settings of the swarm's gossip. It detects failures faster than the default: declaring a node dead only diverts its traffic, which is reversible. When idle, a node of a small swarm probes its successor each second, and another member every 5 s.
  * Joins may spread slowly, because the managers learn of them from the nodes themselves. Compression would take a fifth of
  * the CPU time, and save no packet.
  */

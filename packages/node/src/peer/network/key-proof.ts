@@ -51,7 +51,7 @@ export async function exchangeGossipProofs(
   }
 }
 
-/** Empty if the connection ends first. */
+/** Reads the first frame. Returns no bytes if the connection closes first. */
 async function firstFrame({ frames }: TlsConnection): Promise<Uint8Array> {
   for await (const frame of frames) return frame;
   return new Uint8Array(0);

@@ -64,7 +64,10 @@ export function chooseNewAddresses(
   );
 }
 
-/** Networks use the advertised address too. @throws NodeError `invalid-argument` for another one. */
+/**
+ * Checks that `--data-path-addr` is the advertised address, which overlay networks always use.
+ * @throws NodeError `invalid-argument`
+ */
 async function assertDataPath(
   text: string | undefined,
   advertised: string,

@@ -132,7 +132,7 @@ export class NodeNetwork {
     this.#datagramHandler = handler;
   }
 
-  /** Shows each datagram to `takes` first. The handler gets it only if that returns false. Returns a cancel function. */
+  /** Registers a filter that sees each datagram first. The regular handler receives the datagram only if the filter returns false. Returns a function that removes the filter. */
   interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void {
     this.#interceptors.add(takes);
     return () => void this.#interceptors.delete(takes);
@@ -191,12 +191,12 @@ export class NodeNetwork {
     this.clock.setTimer(delayMs, () => this.#open.cutShared(protocol), { ref: false });
   }
 
-  /** The address to dial. A node reaches itself directly: a laptop may have lost its advertised address, and NAT may not lead back to it. */
+  /** The address to dial. A node reaches itself directly: a laptop may have lost its advertised address, and the router may not support hairpin NAT. */
   #reachable(to: Address): Address {
     const { host, port } = this.address;
     const { listenAddress, advertiseAddress } = this.#identity;
     if (formatAddress(to) !== advertiseAddress) return to;
-    // A network that only dials has another address than the node.
+    // A dial-only network, as in `findOriginal`, does not listen on the node's address, so it must not connect to itself.
     if (!isUnspecified(host))
       return formatAddress(this.address) === listenAddress ? this.address : to;
     return { host: host.includes(":") ? "::1" : "127.0.0.1", port };
@@ -248,7 +248,7 @@ export class NodeNetwork {
 
   async #acceptTls(connection: TlsConnection): Promise<void> {
     const peer = this.#peers.get(connection.peer);
-    // A removed worker still has a valid certificate. Gossip and sessions raise the limit after their own checks.
+    // Raise the frame size limit only for managers, because a removed worker still has a valid certificate. Gossip and sessions raise it after their own checks.
     if (connection.keyId === "manager") connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
     try {
       await this.#establish(connection, "listener", ruleOf(connection.protocol)?.dialers);
@@ -279,7 +279,10 @@ export class NodeNetwork {
     else handler(connection, peer);
   }
 
-  /** `allowed`: the kinds that the other side may have. */
+  /**
+   * Completes a TLS connection: tracks it if the peer must be a manager, and exchanges key proofs for gossip.
+   * @param allowed - The peer kinds that the protocol accepts.
+   */
   async #establish(
     connection: TlsConnection,
     side: "dialer" | "listener",

@@ -21,7 +21,7 @@ export class OpenConnections {
     void connection.closed.then(() => this.#managers.delete(connection));
   }
 
-  /** Cuts those with a shared key: all, or those of one protocol. */
+  /** Closes the connections that use a shared key: all of them, or those of one protocol. */
   cutShared(protocol?: string): void {
     for (const connection of this.#shared) {
       if (protocol === undefined || connection.protocol === protocol) connection.destroy();
@@ -31,7 +31,7 @@ export class OpenConnections {
   /** Cuts the connections of managers that were demoted, and those with a certificate of a compromised root. */
   cutFormerManagers(before: Trust, trust: Trust): void {
     const known = new Set(before.revoked.map(({ keyHash }) => keyHash));
-    // By node, because a connection can be older than all keys that are revoked.
+    // Match by node id, because a long-lived connection may use a key that is older than all revoked ones.
     const demoted = new Set(
       trust.revoked.filter((key) => !known.has(key.keyHash)).map((key) => key.nodeId),
     );

@@ -61,10 +61,7 @@ export function identifyPeer(
   }
 }
 
-/**
- * The holder of a certificate from the trusted root. One that is not valid yet is accepted: the swarm has signed it, so only a
- * clock can be wrong.
- */
+/** Builds the peer for a certificate that this swarm signed. A certificate that is not valid yet is accepted, because only clock skew can cause that. */
 export function peerOf(
   content: NodeCertificate,
   { revoked }: Pick<Trust, "revoked">,

@@ -6,7 +6,7 @@ import type { NodeNetwork } from "../network/node-network.ts";
 import type { ProtocolName } from "../network/protocols.ts";
 import { overNewConnection, type RpcCallOptions } from "./client.ts";
 
-/** Returns a way to call each of these managers, beginning with a random one. */
+/** Returns one RPC sender for each of these managers, starting with a random one. */
 export function reachManagers(
   network: Pick<NodeNetwork, "dial" | "clock" | "random">,
   managers: readonly NodeAddresses[],

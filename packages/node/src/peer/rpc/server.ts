@@ -43,7 +43,7 @@ export function serveRpcFor(
   void serveRpc(connection, handler).then(cancel);
 }
 
-/** A result that is too large becomes an error too. */
+/** Runs a call and encodes its response. An oversized result becomes an error response. */
 async function answer({ id, method, params }: RpcRequest, handler: Server): Promise<Uint8Array> {
   try {
     return encodeRpc({ id, result: (await handler(method, params)) ?? null });

@@ -94,7 +94,7 @@ export class Channel {
     }
   }
 
-  /** The same for data that has only one stream. */
+  /** Like `output`, but yields only the bytes, for data with a single stream. */
   async *bytes(): AsyncGenerator<Uint8Array> {
     for await (const { data } of this.output()) yield data;
   }

@@ -39,7 +39,7 @@ export class StreamClient<T extends StreamTable> {
     this.#options = options;
   }
 
-  /** Resolves to the response. If the upload fails, the call rejects with that error. */
+  /** Makes a call and resolves to its response. If the upload fails, rejects with that error. */
   async ask<Name extends Exclude<keyof T, NamesThatReceive<T, "bytes" | "conversation">>>(
     request: { readonly type: Name } & RequestOf<T, Name>,
     ...streams: StreamsArgument<T[Name]>

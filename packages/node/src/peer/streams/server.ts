@@ -22,7 +22,7 @@ export type StreamHandlers<T extends StreamTable> = {
   readonly [Name in keyof T]: Handler<T[Name], RequestOf<T, Name>>;
 };
 
-/** The table has checked which request and which streams a handler takes. */
+/** A handler without its specific types. The request has already been validated against the call table. */
 type CheckedHandler = (request: object, streams: object) => unknown;
 
 export interface StreamServerOptions<T extends StreamTable> {

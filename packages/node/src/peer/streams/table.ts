@@ -61,7 +61,7 @@ export type NamesThatReceive<T extends StreamTable, What extends StreamCall["rec
   [Name in keyof T]: T[Name] extends { readonly receives: What } ? Name : never;
 }[keyof T];
 
-/** The upload and the progress of a call, as far as its row has them. */
+/** The `upload` and `progress` arguments of a call, if its table entry declares them. */
 export type StreamsOf<Call> = (Call extends { readonly sends: "bytes" }
   ? { readonly upload: AsyncIterable<Uint8Array> }
   : unknown) &

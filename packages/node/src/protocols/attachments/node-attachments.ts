@@ -54,7 +54,7 @@ export class NodeAttachments implements AttachmentsPort {
       if (item.kind !== "member" || item.containerId === undefined) continue;
       if (item.nodeId === this.#options.nodeId) this.#own.add(dependencyKey(item));
     }
-    // Its container may have gone while the agent was offline, or before a slow request was stored.
+    // Check the new attachments: a container may have been removed while the agent was offline, or before a slow request was stored.
     if (this.#own.size > before) void this.#catchUp();
   }
 
@@ -93,7 +93,7 @@ export class NodeAttachments implements AttachmentsPort {
     if (this.#options.networks.drivers.length === 0) return;
     try {
       await (await this.#open())?.disconnectAll();
-      // Otherwise the addresses are freed when the node is removed.
+      // Try briefly to release the addresses. If that fails, they are released when the node is removed.
       if (this.#own.size > 0)
         await orTimeout(this.#options.network.clock, DETACH_TIMEOUT_MS, this.synchronise());
     } catch (error) {
@@ -123,7 +123,7 @@ export class NodeAttachments implements AttachmentsPort {
   }
 
   async #openWith(executor: DockerExecutor): Promise<ContainerAttachments> {
-    // It loads the code of managers, which most workers never need.
+    // Imported lazily, because it loads manager code that most workers never need.
     const { createManagerStore } = await import("./manager-store.ts");
     return executor.openAttachments({
       store: createManagerStore(this.#options),

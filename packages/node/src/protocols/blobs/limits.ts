@@ -4,13 +4,13 @@ export const BLOB_CHUNK_BYTES: number = 256 * 1024;
 /** Time for which a node waits for the next frame, before it asks another manager. */
 export const BLOB_SILENCE_MS = 10_000;
 
-/** Interval in which a manager says that it still copies or checks blobs. */
+/** Interval of a manager's keepalive messages while it copies or verifies blobs. */
 export const BLOB_BUSY_INTERVAL_MS = 3_000;
 
 /** Time for which a manager waits for a node that does not read. The node can continue later. */
 export const BLOB_READER_IDLE_MS = 120_000;
 
-/** How often a node asks each manager without getting any bytes. A manager may not know a new task yet. */
+/** Consecutive rounds over all managers without progress, after which a fetch fails. A manager may not know a new task yet. */
 export const BLOB_ROUNDS_MAX = 3;
 
 /** The pause between these rounds. */

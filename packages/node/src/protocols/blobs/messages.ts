@@ -11,7 +11,7 @@ const digest = z.string().refine(isDigest);
 const size = z.int().min(0);
 const isPacked = z.boolean().optional();
 
-/** `artifact`: the reason why a worker may have the blob. Managers need none. */
+/** `artifact` names the image or bundle that entitles a worker to the blob. Managers may omit it. */
 const wanted = { digest, artifact: digest.optional() };
 
 /** A packed upload, stored as a blob of its own, and the artifacts that it copies from. */

@@ -42,7 +42,7 @@ const QUALITIES = [undefined, 1, 2];
 export function createBlobServer(options: BlobServerOptions): ConnectionHandler {
   const open = new Map<string, number>();
   const { clock, load } = options.platform;
-  // The Raft log needs the other threads.
+  // Compress one chunk at a time, to leave the rest of the thread pool to the Raft log.
   const inTurn = oneAtATime();
   const compressing: CompressionOptions = {
     qualities: QUALITIES,
@@ -122,7 +122,7 @@ function* tasksFor(view: View, nodeId: string): Generator<Task> {
     if (move?.toNodeId === nodeId) yield* view.listBy("task", "volume", name);
 }
 
-/** A worker gets only the blobs of its tasks, and of the images that a failover to it would need. */
+/** Authorizes a worker's request. It may read only the blobs of its tasks, and of the images that a failover to it would need. */
 function assertNeeded(view: View, worker: Peer, request: BlobRequest): void {
   if (request.type !== "copy" && isKeyOfNode(view, worker)) {
     const { artifact = "", digest } = request;

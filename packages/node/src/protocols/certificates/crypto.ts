@@ -15,7 +15,7 @@ import { CERTIFICATE_ROLES } from "../../peer/network/peer.ts";
 
 /** The cryptography of a manager's certificate authority (CA). */
 export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "random">): CryptoPort {
-  /** The key of the same object is read only once. */
+  /** Reuse the last signer object, because its private key is parsed only once per object. */
   let last: Authority | undefined;
   return {
     createRoot: () => rootOf(createAuthority(clock.now(), random)),

@@ -101,13 +101,13 @@ export class CertificateRenewer {
     this.wasRemoved = false;
   }
 
-  /** A manager refused this node: asks for changes that it has missed. */
+  /** Requests the current trust bundle from a manager. Call it after a manager has refused this node. */
   refreshTrust(): void {
     this.#needsTrustRefresh = true;
     this.check();
   }
 
-  /** Never rejects. */
+  /** Runs the renewal loop until `signal` is aborted. Never rejects. */
   async run(): Promise<void> {
     const { signal, logger, isCutOff, ticks } = this.#options;
     const backoff = new Backoff(RENEWAL_RETRY_MS_MIN, RENEWAL_RETRY_MS_MAX);
@@ -198,7 +198,7 @@ export class CertificateRenewer {
     signal.throwIfAborted();
     const { request, key } = createCertificateRequest(nextKey, this.#random);
     await identity.update({ nextKey: key });
-    // Other managers cannot know who asks for the first certificate of a manager.
+    // A manager requests its first certificate only from itself, because the others cannot authenticate it yet.
     const managers = [...local(), ...(reason === "first" && manager !== undefined ? [] : remote())];
     const known = identity.current.trust;
     const answer = await callAnyManager(managers, (each) => each.issue({ nodeId, request }));
@@ -222,7 +222,7 @@ export class CertificateRenewer {
       : isAccepted(credentials.chain, trust, this.#clock.now());
   }
 
-  /** If a new certificate is due immediately, a clock is wrong. Renewing it again would not help. */
+  /** Backs off if a new certificate is already due for renewal: a clock is wrong then, and renewing again would not help. */
   #checkClock(credentials: Credentials): void {
     if (!isDueByClock(credentials, this.#clock.now())) {
       this.#clockBackoff.reset();

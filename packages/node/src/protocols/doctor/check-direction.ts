@@ -175,7 +175,7 @@ function judgePort(
   return { check, what: `UDP ${port}`, problem: arrived.has(inside) ? undefined : problem };
 }
 
-/** VXLAN inside of WireGuard passes the node's own firewall too. */
+/** The result for a host firewall that blocks VXLAN inside WireGuard. Decrypted packets traverse that firewall too. */
 function blockedInside({ to, vxlanPort }: Direction): CheckResult {
   const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
   const problem = {

@@ -88,7 +88,7 @@ function checkOverlap(
   ];
 }
 
-/** `undefined` if the node is in no network. */
+/** Probes DNS and forwarding from a temporary endpoint in one of the node's networks. Returns `undefined` if the node is in none. */
 async function checkAsMember(
   node: CheckedNode,
   otherHost: string | undefined,

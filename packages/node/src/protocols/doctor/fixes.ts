@@ -92,12 +92,12 @@ export function openTunnels(node: FixTarget, port: number): string | undefined {
   return open(node, tunnelOpening(port));
 }
 
-/** The same for rules that the node cannot list, such as those of ip6tables-legacy. */
+/** Like `openTunnels`, for rules that the node cannot list, such as those of ip6tables-legacy. */
 export function openTunnelsWithIptables(node: FixTarget, port: number): string {
   return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelOpening(port)));
 }
 
-/** How to let packets pass that get lost before they reach the node. */
+/** Advice for packets that are dropped before they reach the node. */
 export function openPath(from: string, to: string, protocol: "tcp" | "udp", port: number): string {
   return `allow ${protocol.toUpperCase()} port ${port} from ${from} to ${to} in the firewalls between them, such as a security group`;
 }

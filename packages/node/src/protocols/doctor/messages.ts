@@ -22,7 +22,7 @@ const firewallSchema = z.object({
 });
 export type Firewall = z.output<typeof firewallSchema>;
 
-/** Earlier releases do not report it, and later ones may know other kinds. */
+/** The prerequisite that a node lacks. Earlier releases do not report it, and later ones may report other kinds. */
 const missingPart = z
   .discriminatedUnion("kind", [
     z.object({ kind: z.enum(["package", "kernel-module"]), name }),
@@ -56,7 +56,7 @@ const datagramSchema = address.extend({
   bytes: z.number().int().min(0).max(65_535),
   /** `node`: for the node's own socket. `host`: counted after the host's firewall. `tunnel`: counted before it. */
   receiver: z.enum(["node", "host", "tunnel"]),
-  /** It is sent as the tunnels send, and counts only if it comes from this address. */
+  /** If set, the datagram is sent from the tunnels' local address, and counts only if it arrives with this source address. */
   source: z.union([z.ipv4(), z.ipv6()]).optional(),
 });
 export type Datagram = z.output<typeof datagramSchema>;

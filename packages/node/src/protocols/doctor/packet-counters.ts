@@ -19,8 +19,7 @@ export interface PacketCounters {
 }
 
 /**
- * Counts probes in a temporary nftables table, and drops them there. This also works for ports that the kernel or another
- * program has.
+ * Counts probes in a temporary nftables table, and drops them there. This also works for ports that the kernel or another program has bound.
  */
 export async function countPackets(counts: readonly CounterRule[]): Promise<PacketCounters> {
   if (counts.length === 0)

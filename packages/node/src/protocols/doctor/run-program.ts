@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 
-/** Resolves to the output of a program. @throws an error with the first line of its errors. */
+/** Resolves to the output of a program. @throws an error with the first line of its stderr. */
 export function runProgram(program: string, args: readonly string[], input = ""): Promise<string> {
   const options = { timeout: DOCTOR_PROGRAM_TIMEOUT_MS, maxBuffer: 64 * 1024 * 1024 };
   return new Promise((resolve, reject) => {

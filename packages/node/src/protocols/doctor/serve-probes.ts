@@ -38,7 +38,7 @@ async function readFirewall(): Promise<Firewall | undefined> {
   return { chains };
 }
 
-/** nftables does not show the rules of iptables-legacy. */
+/** Lists the chains of iptables-legacy, which nftables does not show. */
 async function readLegacyChains(): Promise<Firewall["chains"]> {
   const tables = await readFile("/proc/net/ip_tables_names", "utf8").catch(() => "");
   if (!tables.includes("filter")) return [];

@@ -1,7 +1,7 @@
 /** Timeout for a node to report which process owns its identity, and for a manager to accept a starting node's connection. */
 export const HOLDER_RESPONSE_TIMEOUT_MS = 2_000;
 
-/** How often a manager asks a node that does not respond in that time, while gossip sees it alive. */
+/** Maximum queries to a node that times out while gossip still reports it alive. */
 export const HOLDER_ATTEMPTS_MAX = 3;
 
 /** Time for a manager to tell a starting node whether it runs already. Longer than all attempts together. */
@@ -13,8 +13,8 @@ export const COPY_REMINDER_MS = 5_000;
 /** Time without an announcement after which a node stops reporting its duplicate. */
 export const COPY_FORGOTTEN_MS = 20_000;
 
-/** Nodes that a node behind NAT asks whether they reach it. */
+/** Maximum peers that a node behind NAT asks to connect back to it. */
 export const WITNESSES_MAX = 3;
 
-/** Time for each of them to connect to it. */
+/** Timeout for a peer to connect back to a node behind NAT. */
 export const CALL_BACK_MS = 5_000;

@@ -40,7 +40,7 @@ export function serveHolder(options: HolderServerOptions): string {
   signal.addEventListener("abort", forgetCopy, { once: true });
   network.serve(PROTOCOLS.holder.name, (connection, peer) => {
     const { host } = connection.remote;
-    // A caller that has stopped waiting may run at the node's address now, and would take itself for a copy.
+    // Cancel the search when the caller disconnects. It may then have started at the node's address, and would mistake the query for that of a duplicate.
     const gone = new AbortController();
     void connection.closed.then(() => gone.abort());
     const handlers: Handlers<typeof HOLDER_CALLS> = {

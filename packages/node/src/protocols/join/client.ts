@@ -86,7 +86,7 @@ async function requestFrom(remote: Address, options: JoinOptions): Promise<Accep
     await connection.send(encodeJoinMessage({ type: "join", ...options.request, proof }));
     const answer = await receive(inbox, options.signal);
     if (answer.type === "accepted") {
-      // A former manager has a certificate that only members know as revoked.
+      // Require the token proof: a former manager still has a certificate, and only members know that it is revoked.
       if (!isSameProof(expected, answer.proof))
         throw impostor(connection, "it does not know the token");
       return acceptedJoin(connection, inbox, answer, options.signal);

@@ -39,7 +39,7 @@ export class BatchSender implements LineSender {
     this.#bytes += listedLineBytes(line);
     if (this.#sending === undefined) {
       this.#sending = this.#sendAll();
-      // Those who wait for it get the error too.
+      // Avoids an unhandled rejection. Callers that await the promise still get the error.
       this.#sending.catch(() => undefined);
     }
     return this.#bytes >= LOG_BATCH_BYTES ? this.#sending : undefined;
@@ -47,7 +47,7 @@ export class BatchSender implements LineSender {
 
   async flush(): Promise<void> {
     await this.#sending;
-    // If the connection were closed before, an acknowledgement could reset it, and the last lines would be lost.
+    // Wait for all acknowledgements. One that arrives after the close could reset the connection, and the last lines would be lost.
     while (this.#inFlight > 0) await this.#acknowledged.promise;
   }
 
@@ -72,7 +72,7 @@ export class BatchSender implements LineSender {
     return this.#bytes < LOG_BATCH_BYTES ? 1 : this.#framesInFlight;
   }
 
-  /** When the connection ends, `send` of the connection reports it. */
+  /** Counts acknowledgements until the connection closes. The connection's next `send` reports the close. */
   async #readAcknowledgements(): Promise<void> {
     try {
       const frames = this.#connection.frames[Symbol.asyncIterator]();

@@ -51,7 +51,7 @@ export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions
   };
 }
 
-/** Any other error comes from an upload that broke off, which has ended the connection. */
+/** Rethrows as a `TaskAccessError`. Any other error comes from a failed upload, which has closed the connection. */
 function rethrow(error: unknown): never {
   throw error instanceof TaskAccessError ? error : errors.lost(error);
 }

@@ -94,7 +94,7 @@ export function createUsageClient(clock: Clock): UsageClient {
   };
 }
 
-/** An earlier release refuses the protocol, or lacks the call. */
+/** Rethrows as a `NodeError`. A refused protocol or an unknown call means that the node runs an earlier release. */
 function rethrow(cause: unknown): never {
   const isOld = ["refused", "unimplemented"].includes(codeOf(cause));
   const reason = isOld ? "it runs an earlier release" : "it does not answer";

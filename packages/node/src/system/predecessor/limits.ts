@@ -1,7 +1,7 @@
-/** Longest time for which joining or leaving waits until the remains of an earlier node are removed. That then continues. */
+/** Longest time that a join or leave waits for the removal of an earlier node's leftovers. The removal then continues in the background. */
 export const PREDECESSOR_WAIT_MS = 15_000;
 
-/** Delay before the next attempt to remove them, e.g. when the Docker Engine does not run. */
+/** Delay before the removal of an earlier node's leftovers is retried, such as when the Docker Engine is not running. */
 export const PREDECESSOR_RETRY_MS = 10_000;
 
 /** Earlier nodes of a data directory whose remains are still to be removed. Older ones are forgotten. */

@@ -47,7 +47,7 @@ async function takeOverlay(nodeId: string): Promise<void> {
   await writeFile(await overlayFile(), nodeId);
 }
 
-/** Calls `remove` if the overlay networks still belong to this node. Returns false if that does. */
+/** Calls `remove` if the overlay networks still belong to this node. Returns false if `remove` fails. */
 async function releaseOverlay(nodeId: string, remove: () => Promise<boolean>): Promise<boolean> {
   const file = await overlayFile().catch(() => "");
   if ((await readFile(file, "utf8").catch(() => "")) !== nodeId) return true;
@@ -102,7 +102,7 @@ export class MachineTenancy implements Tenancy {
 
   async begin(nodeId: string, signal: AbortSignal): Promise<void> {
     showRunning(nodeId, signal);
-    // Its directory was restored.
+    // This node's directory may have been restored, so cancel any pending clean-up of its own id.
     clearTimeout(this.#retries.get(nodeId));
     await forgetAtEarlierPath(this.#options.dataDirectory, nodeId).catch((error: unknown) =>
       this.#warn(error),
@@ -115,12 +115,12 @@ export class MachineTenancy implements Tenancy {
     this.#put({ nodeId, device: this.#device, taskIds });
   }
 
-  /** Calls during one write share the next one. */
+  /** Records the node's process tasks. Calls during a write are batched into the next write. */
   recordTasks(nodeId: string): Promise<void> {
     this.#nextRecord ??= this.#lastRecord.then(async () => {
       this.#nextRecord = undefined;
       const taskIds = await this.#heldTaskIds();
-      // Otherwise it has left its swarm meanwhile.
+      // Skip the update if the node has left its swarm meanwhile.
       if (this.#tenants.has(nodeId)) this.#put({ nodeId, device: this.#device, taskIds });
       await this.#saved;
     });
@@ -161,7 +161,7 @@ export class MachineTenancy implements Tenancy {
     const isRetry = this.#retries.has(nodeId);
     clearTimeout(this.#retries.get(nodeId));
     try {
-      // Otherwise its directory was moved, or this one is a copy.
+      // If the node is still running, its directory was moved or this one is a copy, so remove nothing.
       if (!(await isRunning(nodeId))) await removeLeftovers(this.#options, tenant);
       this.#retries.delete(nodeId);
       this.#tenants.delete(nodeId);
@@ -209,7 +209,10 @@ export class MachineTenancy implements Tenancy {
   }
 }
 
-/** @throws the first error. The other parts were removed. */
+/**
+ * Removes an earlier node's processes, in-memory agent files, containers and overlay networks.
+ * @throws the first error, after all removals were attempted.
+ */
 async function removeLeftovers(
   options: TenancyOptions,
   { nodeId, taskIds }: Tenant,

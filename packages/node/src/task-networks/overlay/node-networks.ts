@@ -352,12 +352,10 @@ class HostNodeNetworks implements NodeNetworks {
     for (const { networkId } of task.addresses ?? []) await this.#host.containerStarted(networkId);
   }
 
-  /**
-   * The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect.
-   */
+  /** Waits until a stopping task has drained. The managers remove it from load balancing on all nodes, which takes time to propagate. */
   async leave(task: Task, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (task.addresses === undefined) return;
-    // All replicas that share a moving volume stop. So only a route, which holds requests, gains from the wait.
+    // All replicas that share a moving volume stop together, so no other task can take the traffic. Draining then only helps a route, which holds requests.
     const isShared = localSourcesOf(task.spec).some((source) => !source.includes("{{"));
     if (task.stopCause === "volume" && isShared && this.#options.isRouted?.(task) === false) return;
     await sleep(this.#options.platform.clock, TRAFFIC_DRAIN_MS, signal);

@@ -11,7 +11,7 @@ export function toTaskNetwork(
   address: string,
 ): TaskNetwork {
   const { id: networkId, engineRange } = network;
-  // The second server is another node, which may leave the network. It is better than none.
+  // Without a fallback DNS server, add another node as a second server. That node may leave the network, but is better than none.
   const dnsServers = canRunFallbackDns() ? [bridge.gateway] : bridge.dnsServers;
   const ipv4 = { ...bridge, networkId, address, engineRange, dnsServers };
   if (ipv6 === undefined) return ipv4;

@@ -28,7 +28,7 @@ export class LostNodes {
     const member = this.#options.gossip.member(nodeId);
     if (member === undefined) return !this.#hasManagers;
     if (member.state === "left" && !this.#hasManagers && !this.#restarting.has(nodeId)) return true;
-    // After a start, its machine may have rebooted.
+    // A lost node stays lost while it is starting: its machine may have rebooted, so its tasks may be gone.
     return member.state === "dead" || (wasLost && isStartingNotice(member.meta));
   }
 

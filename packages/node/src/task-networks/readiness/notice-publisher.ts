@@ -50,7 +50,7 @@ export class NoticePublisher {
     this.#options = options;
   }
 
-  /** `isResumed`: replaces the notice of an earlier process. The managers' view of the tasks may still be missing. */
+  /** Starts publishing. With `isResumed`, immediately replaces the previous process's notice, without waiting for the managers' view of the tasks. */
   start({ isResumed }: { readonly isResumed: boolean }): void {
     this.#checkFromMs = -Infinity;
     if (isResumed) {
@@ -111,7 +111,7 @@ export class NoticePublisher {
     else if (!isOld && kept.size > 0) this.#checkAt(this.#publishedAtMs + NOTICE_PAST_ENTRIES_MS);
   }
 
-  /** The tasks of which other nodes may believe the opposite, and whether they run. */
+  /** The tasks whose running state other nodes may have wrong, each with its actual state. */
   #news(tasks: readonly OwnTask[]): (readonly [string, boolean])[] {
     const isAlone = this.#options.isAlone();
     const news: (readonly [string, boolean])[] = [];
@@ -135,13 +135,13 @@ export class NoticePublisher {
     return ready || (isStarting && taskStateRank(task.status.state) > taskStateRank("starting"));
   }
 
-  /** Keeps the newest `pastMax` of the entries that the state has caught up with. Other nodes may be behind. */
+  /** Drops the entries that the replicated state has caught up with, except the newest `pastMax`, because other nodes may lag behind. */
   #trimmed(
     entries: ReadonlyMap<string, boolean>,
     tasks: readonly OwnTask[],
     pastMax: number,
   ): Map<string, boolean> {
-    // After a reboot, the node may not have its networks.
+    // Also keep tasks that are assigned to serve: after a reboot, the network members may not be known yet.
     const wanted = new Set(tasks.filter(shouldServe).map(({ id }) => id));
     const past = [...entries].filter(([id, isRunning]) => {
       const member = this.#options.memberOf(id);
@@ -174,7 +174,7 @@ export class NoticePublisher {
   }
 }
 
-/** Whether the task's last assignment lets it get traffic permanently. */
+/** Whether the task is assigned to serve traffic: it should be running, is not part of a job, and is in a network. */
 function shouldServe({ desiredState, jobIteration, addresses, relayNetworkIds }: OwnTask): boolean {
   const isInNetwork = (addresses ?? relayNetworkIds) !== undefined;
   return desiredState === "running" && jobIteration === undefined && isInNetwork;

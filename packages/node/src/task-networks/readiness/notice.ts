@@ -16,7 +16,7 @@ export function isStartingNotice(meta: Uint8Array): boolean {
   return meta[0] === Kind.starting;
 }
 
-/** `runs` is by task id. */
+/** Encodes a notice as gossip metadata. `runs` maps task ids to whether they are running. */
 export function encodeNotice(runs: ReadonlyMap<string, boolean>): Uint8Array {
   const meta = Buffer.alloc(1 + runs.size * ENTRY_BYTES);
   let offset = meta.writeUInt8(Kind.tasks);

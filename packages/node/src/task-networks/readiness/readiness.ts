@@ -37,7 +37,7 @@ export class Readiness {
   readonly #notices = new Map<string, ReadinessNotice>();
   /** Whether each task of this node has the state `running`. */
   readonly #ownTasks = new Map<string, boolean>();
-  /** Those of them that are ending. */
+  /** The running tasks of this node that have stopped serving. */
   readonly #ending = new Set<string>();
   #agent: OwnAgent | undefined;
   /** Whether the node has restarted, and has found neither a manager nor another node yet. */

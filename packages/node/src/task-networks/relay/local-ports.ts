@@ -60,7 +60,7 @@ export async function openLocalPorts(
   }
 }
 
-/** The local ports of this node's tasks. They are stored, because tasks keep them when the node restarts. */
+/** The local ports of this node's tasks. They are persisted, because tasks keep them when the node restarts. */
 export class LocalPorts {
   readonly #file: string;
   readonly #ofTask = new Map<string, PortReservation>();
@@ -118,7 +118,7 @@ export class LocalPorts {
     return true;
   }
 
-  /** The file keeps the ports for the next process. */
+  /** Releases the port claims. The file keeps the reservations for the next process. */
   close(): void {
     this.#claims.close();
   }

@@ -136,7 +136,7 @@ export class NodeRelay implements TaskRelay {
     return routes.map(({ id, status }) => ({ ...routeOfId(id), status }));
   }
 
-  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. Returns as `update`. */
+  /** From now on, also serves IPv6 clients of the ports that the kernel serves only for IPv4. Returns the changed published ports, like `update`. */
   serveIpv6(): Required<Changes<Listener>> | undefined {
     this.#servesIpv6 = true;
     this.#state?.serveIpv6();
@@ -242,7 +242,7 @@ export class NodeRelay implements TaskRelay {
     return undefined;
   }
 
-  /** The managers remove the task from load balancing on all nodes when they stop it. Waits until that has taken effect. */
+  /** Waits until a stopping task has drained. The managers remove it from load balancing on all nodes, which takes time to propagate. */
   async leave(task: Task, { signal }: StepOptions): Promise<void> {
     if (task.targetPorts === undefined) return;
     await sleep(this.#options.clock, TRAFFIC_DRAIN_MS, signal);
@@ -254,7 +254,7 @@ export class NodeRelay implements TaskRelay {
     return (this.#state?.routedAddressesOf(id).length ?? 0) > 0;
   }
 
-  /** Resolves when the task has answered the requests that routes have sent it, or has had its time for that. */
+  /** Resolves when the task has finished its in-flight route requests, or the drain timeout has passed. */
   async finishRequests(task: Task, { signal }: StepOptions): Promise<void> {
     const { tcpSockets, clock } = this.#options;
     const pid = task.relayNetworkIds ? "self" : this.#localTasks.get(task.id)?.firstPid;
@@ -307,7 +307,7 @@ export class NodeRelay implements TaskRelay {
     return reservation;
   }
 
-  /** `docker stack deploy` creates its services one after the other. Waits until no more arrive. */
+  /** Waits until no new services arrive, because `docker stack deploy` creates them one after the other. */
   async #untilQuiet(signal: AbortSignal): Promise<void> {
     const deadlineMs = this.#options.clock.awake() + STACK_WAIT_MS_MAX;
     for (;;) {

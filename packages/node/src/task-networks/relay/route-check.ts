@@ -17,7 +17,7 @@ export function runRouteCheck(
   { url: first, port, isH2c }: RouteCheck,
 ): Promise<NotReady | undefined> {
   if (askTask === undefined) return Promise.resolve(undefined);
-  // A query may have a secret.
+  // Messages show only the path, because the query string may contain a secret.
   const { origin, pathname } = new URL(first);
   const failing = (result: string): NotReady => ({
     failure: `failing the check of its route: GET ${pathname} ${result}`,

@@ -22,7 +22,7 @@ export interface SiteChanges {
 
 const NO_PROXIES: TrustedProxies = { subnets: [] };
 
-/** Ids of listeners end with `PROTOCOL/PORT`. */
+/** The id of an HTTP or HTTPS listener. Like all listener ids, it ends with `PROTOCOL/PORT`. */
 export function routeListenerId(serves: keyof RoutePorts, ports: RoutePorts): string {
   return idOf(serves, { protocol: "tcp", port: ports[serves] });
 }

@@ -91,7 +91,7 @@ function supplyCredentials(relay: Relay, identity: IdentityStore, logger: Logger
   });
 }
 
-/** Ends the relay of a node that has not started it. A relay ends when its folder is deleted. */
+/** Stops a relay that an earlier process started, by deleting its folder. */
 export async function endRelay(disk: Disk, dataDirectory: string): Promise<void> {
   for (const name of ["relay", PORTS_FILE]) await disk.remove(join(dataDirectory, name));
 }

@@ -109,7 +109,7 @@ function prefixOf(name: string): string {
   return name.toUpperCase().replaceAll(/[^A-Z0-9]/g, "_");
 }
 
-/** An entry without a value removes a variable; it counts as empty. */
+/** The task's environment variables by name. An entry without a value unsets a variable, and counts as empty. */
 function variablesOf({ spec }: Task): ReadonlyMap<string, string> {
   return new Map(
     spec.container.env.map((entry) => {

@@ -11,6 +11,6 @@ test("changes are refused while the disk has no room for the log, with the missi
   free = 20e6;
   await room.check();
   free = 0;
-  // The log reports again when it finds no room again.
+  // The log reports again when it runs out of disk space again.
   await room.check();
 });

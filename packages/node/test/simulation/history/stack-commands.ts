@@ -141,7 +141,7 @@ async function goodNumbers({ control }: Session): Promise<number[]> {
   return all.filter(({ state }) => state === "deployed").map(({ number }) => number);
 }
 
-/** Starts a run of the scheduled job, which goes on during the next commands. */
+/** Starts a run of the scheduled job, which continues during the next commands. */
 export async function runJob(session: Session): Promise<void> {
   const { control, application } = session;
   say(session, "job run");
@@ -155,7 +155,7 @@ export async function runJob(session: Session): Promise<void> {
   report(session, "job run succeeded");
 }
 
-/** Starts a one-off command, which goes on during the next commands. */
+/** Starts a one-off command, which continues during the next commands. */
 export async function runOneOff(session: Session): Promise<void> {
   const { control, swarm, random } = session;
   const service = random.pick(["shop_web", "shop_billing"]);
