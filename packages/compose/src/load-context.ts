@@ -119,7 +119,7 @@ function decode(bytes: Uint8Array, file: string, ignored?: RegExp): string {
   const encoding = encodingOf(bytes);
   const text = new TextDecoder(encoding).decode(bytes).replace(/\r\n?/g, "\n");
   try {
-    // A text may also have U+FFFD as a character of its own.
+    // U+FFFD may be a real character of the text, so confirm with a strict decoder.
     if (text.includes("\uFFFD")) new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
     const index = text

@@ -149,7 +149,7 @@ async function enter(machine: InstalledMachine, manager: Client): Promise<void> 
   const mover = { installer, manager, session };
   const { Name: hostname, Swarm: own } = await client.info();
   if (own.LocalNodeState === "locked") await awaitReady(ssh, manager, session);
-  // Without a serving swarm, the log of a removed manager may be the last copy of the state.
+  // Rejoin only if the swarm is serving: otherwise a removed manager's Raft log may be the last copy of the state.
   const isRemoved = machine.swarm.type === "serving" && wasRemoved(own);
   if (isRemoved) {
     session.say("Its node was removed from the swarm. It leaves, and joins as a new node.");
@@ -172,7 +172,7 @@ async function enter(machine: InstalledMachine, manager: Client): Promise<void> 
     addresses,
     listenAddr,
   };
-  // A machine that joins at the same time may not have opened its firewall for this one yet.
+  // Check ports only against nodes that are already members: one that joins concurrently may not have opened its firewall for this machine yet.
   const earlier = new Set((await manager.nodes.list()).map(({ ID }) => ID));
   const node = await admit(entrant, mover, async (reopen) => {
     if (id === "") await join(machine, mover, reopen);

@@ -16,7 +16,7 @@ export interface SetupRequest {
   readonly members: readonly string[] | undefined;
   /** The path by which Node was started. It can be a link. */
   readonly node: string;
-  /** Restarts the node even if its release stays, so that it finds new programs. */
+  /** Restarts the node even if its release is unchanged, so that it finds new programs. */
   readonly mustRestart?: boolean | undefined;
   /** Options of `run` to set, such as `--advertise-addr=eth1`. The node keeps its other options. */
   readonly options?: readonly string[] | undefined;

@@ -61,7 +61,7 @@ export interface Agent {
   aloneSinceMs(): number | undefined;
   /** The output of a task. Iterating throws AgentError `task-unknown` if the node has neither the task nor its log. */
   taskLogs(taskId: string, options: LogOptions & Pick<LogSearch, "text">): AsyncIterable<LogLine>;
-  /** The logs of all tasks, with those in `keptLogsDirectory`. */
+  /** The logs of all tasks, including the retained logs in `keptLogsDirectory`. */
   readonly logs: NodeLogs;
   /**
    * Runs commands in a task and copies its files. Aborting `signal` ends all copies and closes the streams of commands.

@@ -201,7 +201,7 @@ class NodeAgent implements Agent {
     });
   }
 
-  /** If an executor fails to open, it runs no tasks. The others do. */
+  /** Opens all executors. One that fails to open runs no tasks, but does not affect the others. */
   async #openExecutors(): Promise<void> {
     const onChange = (): void => {
       this.refreshDescription();
@@ -355,10 +355,7 @@ class NodeAgent implements Agent {
     }
   }
 
-  /**
-   * The managers removed this node, and other nodes run the replacements of its tasks. Their logs stay. Afterwards, also
-   * removes the swarm's networks and secrets from this node, since it learns of no more changes.
-   */
+  /** Stops all tasks after the managers have removed this node, since other nodes run their replacements. Task logs are kept. Then removes the swarm's networks and secrets, for which this node gets no more updates. */
   async #leaveRemovedSwarm(reason: string): Promise<void> {
     this.#dependencies.deleteStored();
     if (this.#options.tasksWhenRemoved === "keep") return;
@@ -387,7 +384,7 @@ class NodeAgent implements Agent {
       return;
     }
     if (event.type === "session:opened") this.#isRemoved = false;
-    // Later refusals bring nothing new.
+    // Act only on the first fatal refusal.
     if (event.type === "session:refused" && event.fatal && !this.#isRemoved) {
       this.#isRemoved = true;
       void this.#leaveRemovedSwarm(event.reason);

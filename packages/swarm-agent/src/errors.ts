@@ -117,7 +117,7 @@ export function lacksSpace(error: unknown): boolean {
   return systemCodeOf(error) === "ENOSPC" || /no space left/i.test(textOf(error));
 }
 
-/** The error for a spec that the executor cannot carry out. */
+/** The error for a spec that the executor cannot run. */
 export function unsupported(message: string, options?: ErrorOptions): ExecutorError {
   return new ExecutorError("spec-unsupported", message, options);
 }
@@ -165,7 +165,7 @@ export function withoutOverlay(): ExecutorError {
   return needsAnotherNode("does not support overlay networks");
 }
 
-/** The same for a task with `relayNetworkIds`. */
+/** The error for a task with `relayNetworkIds` on a node without a relay. */
 export function withoutRelay(): ExecutorError {
   return needsAnotherNode("has no relay");
 }

@@ -18,7 +18,7 @@ export interface TaskNetwork {
   readonly address: string;
   /** DNS servers for the network's names, best first. */
   readonly dnsServers: readonly string[];
-  /** The same for IPv6, if the network has it. */
+  /** The IPv6 addressing, if the network has any. */
   readonly ipv6?: Pick<TaskNetwork, "subnet" | "gateway" | "engineRange" | "address">;
 }
 

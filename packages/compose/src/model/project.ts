@@ -18,7 +18,7 @@ export interface Project {
   locate(path: readonly (string | number)[]): Place | undefined;
   /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
   wasRelative(path: readonly (string | number)[]): boolean;
-  /** Whether such a part was written with `${PWD}` at its beginning. */
+  /** Whether a path in the model was written with a leading `${PWD}`. */
   beganWithPwd?(path: readonly (string | number)[]): boolean;
 }
 

@@ -66,7 +66,7 @@ export function struct(
     ...keyByKey(shapeOf),
     read(node, at) {
       if (node.kind !== "mapping") throw expected("a mapping", node, at);
-      // First, because a key that is indented wrongly also leaves another one without its value.
+      // Check for unknown keys first: a misindented key also leaves its parent without a value, which would give a more confusing error.
       node.entries.forEach((child, key) => {
         if (shapeOf(key) === undefined) throw unknownKey(key, child, at, shapes.keys());
       });

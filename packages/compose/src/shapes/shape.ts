@@ -39,7 +39,7 @@ export function expand(shape: Shape | undefined, node: Node, origin: FileContext
   return expanded.tag === node.tag ? expanded : { ...expanded, tag: node.tag };
 }
 
-/** Runs the step `merge`. The tags of `over` stay in the result, because they also apply to what is below `base`. */
+/** Runs the step `merge`. The tags of `over` stay in the result, because they also apply to the values that `base` is later merged over. */
 export function merge(shape: Shape | undefined, base: Node | undefined, over: Node): Node {
   if (base === undefined || base.tag === "reset" || over.tag !== undefined) return over;
   return shape?.merge?.(base, over) ?? later(base, over);

@@ -54,7 +54,7 @@ export function variablesOf(context: ServiceContext, more?: Named<string | null>
     ...service.environment,
     ...more,
   };
-  // What `- ${EXTRA}` leaves behind if that is empty.
+  // An item such as `- ${EXTRA}` has an empty name if the variable is empty.
   if (nameless !== undefined) report.at("environment").notice("an item without a name is left out");
   return sortedEntries(all).map(([name, value]) =>
     value === null ? name : `${name}=${literal(value)}`,

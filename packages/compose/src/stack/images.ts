@@ -45,7 +45,7 @@ export function namedImage(
   report: Diagnostics,
 ): string {
   if (image === "process") return image;
-  // What a variable without a value leaves behind. The managers check the rest.
+  // Catch the malformed names that an unset variable produces. The managers validate the rest.
   if (/^[/:@]|[/:@](?:$|[/:@-])|\s/.test(image))
     report.refuse(
       `"${image}" is not the name of an image. If a variable is missing in it, set that in .env`,

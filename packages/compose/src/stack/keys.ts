@@ -10,7 +10,7 @@ export interface KeyRule {
   readonly result: "done" | "notice" | "refused";
   /** What the key becomes, why it has no effect, or what to write instead. */
   readonly text: string;
-  /** Values that mean what a task gets anyway. */
+  /** Values for which the rule does not apply, because they match what a task gets by default. */
   readonly unless?: readonly unknown[];
   readonly isOnlyForContainers?: boolean;
   /** The keys of its value, or of each item of a list. */

@@ -80,7 +80,7 @@ function shieldsDependencies(
   );
 }
 
-/** A process starts in its bundle. That needs no mount, and so no root. */
+/** Resolves a task's bundle and working directory. If a process works inside a mounted bundle, that becomes its own bundle, which needs no mount and therefore no root. */
 function withWorkingFolder(context: ServiceContext, mounts: readonly MountJson[]): TaskStorage {
   const { working_dir: dir = "" } = context.service;
   const built = builtFolder(context);
@@ -92,7 +92,7 @@ function withWorkingFolder(context: ServiceContext, mounts: readonly MountJson[]
   return { Mounts: mounts, Bundle: built, Dir: dirIn(built, dir) };
 }
 
-/** An absolute path is where an image would have the files of the bundle. */
+/** Returns the working directory for a task. With a bundle, an absolute path refers to an image's layout, so the bundle's root is used instead. */
 export function dirIn(bundle: string | undefined, dir: string): string {
   return bundle !== undefined && dir.startsWith("/") ? "" : dir;
 }

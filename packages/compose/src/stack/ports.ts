@@ -39,7 +39,7 @@ export function endpointOf(context: ServiceContext): EndpointSpecJson {
 
 /**
  * Whether all networks of the service are internal. A published port would expose it, and give it outbound access. A file with `driver: overlay` is written for
- * Docker Swarm, which does that.
+ * Docker Swarm, which publishes such ports anyway.
  */
 function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext): boolean {
   const networks = Object.keys(service.networks ?? {}).map((key) => model.networks?.[key]);

@@ -119,7 +119,7 @@ async function fileMount(
 ): Promise<FileUse> {
   const { files, folders, service } = context;
   const { source = "", target, read_only: isReadOnly } = mount;
-  // Everybody who may list configs sees their content.
+  // Sensitive files become secrets, because anyone who may list configs sees their content.
   const isPrivate = (stats.mode & 0o004) === 0;
   const kind =
     isPrivate || /^\.env\b|\.(?:env|key|cookie)$/.test(basename(source)) ? "secret" : "config";

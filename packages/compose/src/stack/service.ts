@@ -104,7 +104,7 @@ function canRunTwice(
   );
 }
 
-/** A service that is not required may be in a profile that is not active. */
+/** Translates `depends_on`. Skips optional dependencies on services whose profile is inactive. */
 function dependenciesOf({ project: { model }, service }: ServiceContext): StackDependencyJson[] {
   return sortedEntries(service.depends_on)
     .filter(([key]) => Object.hasOwn(model.services, key))

@@ -12,7 +12,7 @@ interface LocatedMount {
 /** The project in which the `volumes` of each service end with those that it gets by `volumes_from`. */
 export function withInheritedMounts(project: Project): Project {
   const found = new Map<string, LocatedMount[]>();
-  // The loader has refused services that depend on each other.
+  // The recursion terminates, because the loader rejects dependency cycles.
   const mountsOf = (key: string): LocatedMount[] => {
     if (found.has(key)) return found.get(key) ?? [];
     const { volumes = [], volumes_from: sources = [] } = project.model.services[key] ?? {};

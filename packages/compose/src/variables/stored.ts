@@ -16,7 +16,7 @@ export class StoredVariables {
     return [...this.values.keys()].flatMap((name) => this.#overrides.get(name) ?? []);
   }
 
-  /** Notes that the project refers to a variable. The shell wins only there, and not in an `env_file`. */
+  /** Records that the project refers to a variable. A shell value overrides the stored one only in such references, not in an `env_file`. */
   noteReference(name: string): void {
     const value = this.#shell.get(name);
     if (value !== undefined) this.noteLocal(name, value);

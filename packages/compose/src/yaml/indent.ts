@@ -5,7 +5,7 @@ import { CST } from "yaml";
 /** A text in quotes that is followed by what may follow a value. */
 const QUOTED = /(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')(?=[ \t]*(?:[\n#:,\]}]|$))/sy;
 
-/** Returns the text with the first value indented that the parser has cut off, or undefined if there is none. */
+/** Indents the continuation lines of the first value that the parser cut off. Returns the new text, or undefined if there is no such value. */
 export function indentCutValue(text: string, tokens: readonly CST.Token[]): string | undefined {
   for (const token of tokens) {
     const cut = token.type === "document" ? findCut(token) : undefined;

@@ -23,7 +23,7 @@ const OPTIONS = { schema: "failsafe", uniqueKeys: false, resolveKnownTags: false
 /** Forbidden control characters. Unlike YAML, Compose accepts codes from 127 up, which occur in double-encoded text. */
 const CONTROL_CHARACTER = /[\0-\x08\v\f\x0e-\x1f]/;
 
-/** For YAML, such a space is a part of the key. */
+/** The error message for a non-ASCII space, which YAML treats as part of the key. */
 export const SPECIAL_SPACE =
   "this line has a special space, as copied from a web page. Use plain spaces.";
 

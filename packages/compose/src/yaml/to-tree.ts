@@ -15,13 +15,13 @@ import { readPlain } from "./scalars.ts";
 
 const REPEATED_KEY_ADVICE = new Map([
   ["<<", " To merge several, write `<<: [*a, *b]`."],
-  // A message about a path may show this key with one entry.
+  // Each notice about a path suggests this key with one entry, so users may paste it twice.
   ["x-folders", " List all paths there, such as `x-folders: { ./data: volume, ./site: files }`."],
 ]);
 
 const TAGS: Readonly<Record<string, Node["tag"]>> = { "!reset": "reset", "!override": "override" };
 
-/** It does not quote the tag, which may be a password. */
+/** The notice for an unknown YAML tag. It does not quote the tag, which may be a password. */
 const UNKNOWN_TAG =
   'a word that starts with "!" is a tag of YAML, and is dropped. If it is part of the value, put the value in quotes.';
 

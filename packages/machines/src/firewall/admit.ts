@@ -62,7 +62,7 @@ export async function admit(
       peers.map((peer) => (peer.node?.ID === id ? { ...peer, login } : peer)),
     );
     await firewalls.open(changes);
-    // Machines can join at the same time, and their rules look needless until they have.
+    // For a new node, remove only rules for addresses that this command admitted. The rules of a machine that is joining concurrently look stale until it has joined.
     await firewalls.close(changes, nodeId === "" ? admitted : undefined);
   };
   await open();

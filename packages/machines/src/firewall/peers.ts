@@ -58,7 +58,7 @@ export async function findSources(login: RemoteShell, peers: readonly Peer[]): P
 }
 
 /**
- * Returns a node's additional source addresses. A node with a floating address sends from another one. Only addresses of the kind that nodes use count, public or private:
+ * Returns a node's additional source addresses. A node with a floating address sends from another one. A private address counts only if some node advertises a private one, and likewise for public addresses:
  * in the network of another provider, the machine's private address can be a stranger's.
  */
 export function otherSources(

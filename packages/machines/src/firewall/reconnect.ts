@@ -44,7 +44,7 @@ export async function reconnectManagers(
       ...(firewallsIn(facts).length > 0 && { login: await RemoteShell.open(ssh, facts, session) }),
     });
   }
-  // Only a leader reports the port. The rest of `machine add` adds the rules for another one.
+  // Only a leader reports the tunnel port, so assume the default. If it differs, a later step of `machine add` adds its rules.
   const firewalls = new SwarmFirewalls(session, TUNNEL_PORT_DEFAULT, openPorts);
   if (!(await firewalls.open(await firewalls.compare([...machines.values()])))) return;
   const elected = waitFor(

@@ -22,7 +22,7 @@ export type Machine = Peer & { readonly login?: RemoteShell };
 export class SwarmFirewalls {
   readonly #tunnelPort: number;
   readonly #session: Session;
-  /** Remote shells by node id. `undefined` if there is nothing to do on its machine. */
+  /** Remote shells by node id. `undefined` if there is nothing to do on that node's machine. */
   readonly #logins = new Map<string, RemoteShell | undefined>();
   readonly #said = new Set<string>();
   /** Whether the user allows new rules. `undefined` until asked. */

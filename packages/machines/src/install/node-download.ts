@@ -68,7 +68,7 @@ export async function downloadNode(
       "no-node-program",
       `${url} does not have the checksum of that release, and was not used`,
     );
-  // Without a cache, the next command downloads it again.
+  // Caching is best effort: after a failure, the next command downloads the archive again.
   await mkdir(dirname(file), { recursive: true })
     .then(() => writeFileAtomically(file, (partial) => writeFile(partial, archive)))
     .catch(() => undefined);

@@ -1,4 +1,4 @@
-// Gives a member of the swarm another address.
+// The dependencies for changing a node's address.
 import { isIPv6 } from "node:net";
 import type { Client, NodeJson } from "@waggle/client";
 import { isPublicAddress, waitFor } from "@waggle/client/internal";

@@ -1,6 +1,6 @@
 import type { Client, NodeJson } from "@waggle/client";
 
-/** Describes each cluster of a stack that has a member on the node, and lacks another one. */
+/** Describes each application cluster (see `x-cluster`) that has a member on this node and is already missing another member. */
 export async function findDegradedClusters(
   client: Pick<Client, "nodes">,
   node: NodeJson,

@@ -100,7 +100,7 @@ function identify(address: SshAddress, { env, signal }: Session): Promise<ProbeR
 
 function guessAddresses(user: string, node: NodeJson): SshAddress[] {
   const { Addr: address = "" } = node.Status;
-  // A node chooses its own name, which must not choose the user or the port.
+  // A node controls its own host name, so reject names that could inject an SSH user or port.
   const hosts = [nameOf(node), address.includes(":") ? `[${address}]` : address].filter((host) =>
     /^(?:\w[\w.-]*|\[[\da-f:.]+\])$/i.test(host),
   );

@@ -34,7 +34,7 @@ export function awaitReady(ssh: Ssh, manager: Client, session: Session): Promise
   return withMachines([ssh], session.signal, async (machine) => {
     const { NodeID: id } = (await machine.info()).Swarm;
     const ready = await waitFor({ signal: session.signal, timeoutMs: NODE_WAIT_MS }, async () => {
-      // After a restart, the manager's view may still be that of before.
+      // Query the node too, because the manager's view may be stale after a restart.
       const { LocalNodeState: state, NodeAddr: address } = (await machine.info()).Swarm;
       if (state === "locked")
         throw new MachineError(

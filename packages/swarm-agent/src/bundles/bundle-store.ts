@@ -47,7 +47,7 @@ export class BundleStore {
     this.features = options.artifacts === undefined ? [] : [BUNDLES_FEATURE];
   }
 
-  /** Starts to remove unused bundles. The first search waits, so that the tasks of an earlier agent are held by then. */
+  /** Starts the periodic sweep of unused bundles. The first sweep is delayed, so that tasks restored from an earlier agent hold their bundles by then. */
   open(): void {
     this.close();
     if (this.#options.artifacts === undefined) return;

@@ -8,7 +8,7 @@ import { ignoreMissing, isAccessible } from "../system/files.ts";
 import { syncAllFileSystems, syncFileSystem } from "../system/sync.ts";
 
 /**
- * Folders that are named by a digest, and are either complete or absent. The time of each is that of its last use.
+ * Folders that are named by a digest, and are either complete or absent. A folder's mtime records its last use.
  *
  *     HEX/files/    the content
  *     HEX/made      written before it gets its name

@@ -94,7 +94,7 @@ export class SafeTreeWriter {
   }
 }
 
-/** The mode does not depend on the agent's umask. */
+/** Creates a world-readable folder, regardless of the agent's umask. */
 async function makeFolder(path: string): Promise<void> {
   await mkdir(path, { mode: 0o755 });
   await chmod(path, 0o755);

@@ -8,7 +8,7 @@ import { STORE_RETRY_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
 import { Journal, type JournalEntry } from "./journal.ts";
 
-/** Secrets and sites have a journal of their own, so that a removed one can be erased without writing all members. */
+/** The journals. Secrets and sites (virtual hosts) have their own, so that a removed one can be erased without rewriting all network members. */
 export const GROUPS = ["networks", "secrets"] as const;
 export type Group = (typeof GROUPS)[number];
 
@@ -58,7 +58,7 @@ export class DependencyCache {
   note(group: Group, key?: string): void {
     if (this.#closed.signal.aborted) return;
     const keys = this.#unwritten.get(group) ?? new Set();
-    // This also bounds the keys while the disk hangs.
+    // Falling back to a full rewrite also bounds the set of pending keys while the disk hangs.
     const isAll =
       key === undefined || keys === "all" || keys.size > this.#options.items[group].size;
     this.#unwritten.set(group, isAll ? "all" : keys.add(key));

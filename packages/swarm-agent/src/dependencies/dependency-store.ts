@@ -25,10 +25,7 @@ export interface DependencyStoreOptions {
   readonly logger: AgentLogger;
 }
 
-/**
- * Keeps the last dependencies for the next process. The copy in memory has all of them, and does not depend on the disk.
- * The copy on disk is for a reboot, and has only the secrets that it may have.
- */
+/** Persists the latest dependencies for the next agent process. The copy in tmpfs is complete, and does not depend on the disk. The copy on disk survives a reboot, and contains only the secrets that `secretsOnDisk` allows. */
 export class DependencyStore {
   readonly #options: DependencyStoreOptions;
   readonly #items = noItems();
@@ -70,12 +67,12 @@ export class DependencyStore {
     const copy = place === "memory" ? this.#memory : this.#disk;
     const networks = await copy?.load("networks");
     const secrets = networks && (await copy?.load("secrets"));
-    // Ports and DNS would work without the sites, but the copy on disk may still have them.
+    // Reject a memory copy that lacks the secrets and sites, so that the disk copy, which may still have them, is tried later.
     if (secrets === undefined && place === "memory") return undefined;
     return networks?.concat(secrets ?? []);
   }
 
-  /** Items from `load` are `restored`. */
+  /** Stores the dependencies of an assignment message. Pass `restored` for items that came from `load`. */
   apply(assignments: Assignments, source: "managers" | "restored"): void {
     const { dependencies = [] } = assignments;
     this.#applied = this.#applied.then(async () => {

@@ -80,7 +80,7 @@ export class Journal {
     return numbers.sort((a, b) => b - a);
   }
 
-  /** Returns the number of characters. */
+  /** Writes one batch, and returns its size in characters. */
   async #write(entries: Iterable<JournalEntry>): Promise<number> {
     let texts: string[] = [];
     let size = 0;
@@ -112,7 +112,7 @@ export class Journal {
       const path = join(generation, `${number}.json`);
       const { more, entries } = parseFile(await this.#files.read(path), path);
       batch = batch.concat(entries);
-      // The first batch need not wait for its end, which would be a long pause.
+      // Apply the first batch file by file: applying all of it at its end would block the event loop for long.
       if (more && isComplete) continue;
       for (const entry of batch.splice(0)) {
         if (typeof entry === "string") items.delete(entry);

@@ -6,7 +6,10 @@ import type { DataLocation } from "./known-disks.ts";
 /** Desktops mount their further disks here, although the rest of `/run` belongs to the system. */
 const REMOVABLE_DISKS = "/run/media/";
 
-/** The task's mounts of volumes and paths, without templates. @throws ExecutorError `spec-unsupported`. */
+/**
+ * The task's volume and bind mounts, with the templates in their sources expanded.
+ * @throws ExecutorError `spec-unsupported`.
+ */
 export function dataMountsOf(task: Task, node: TemplateNode): Mount[] {
   const expand = (text: string): string =>
     text.includes("{{") ? expanderOf(task, node)(text) : text;
@@ -20,7 +23,7 @@ export function hostLocationsOf(task: Task, node: TemplateNode): DataLocation[] 
   return dataMountsOf(task, node).flatMap((mount) => hostLocationOf(mount, task));
 }
 
-/** The path of the host behind a mount. A reader needs its disk too: it might back up the empty folder. */
+/** The host path behind a mount. Read-only mounts count too: without the disk, a backup task would back up an empty folder. */
 export function hostLocationOf(mount: Omit<Mount, "target">, task?: Task): DataLocation[] {
   const isRemovable = mount.type === "bind" && mount.source.startsWith(REMOVABLE_DISKS);
   const path = isRemovable ? mount.source : dataPathOf({ ...mount, readOnly: false });

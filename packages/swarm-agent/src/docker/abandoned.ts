@@ -23,7 +23,7 @@ export async function endAbandonedContainers(options: DockerExecutorOptions): Pr
   const note = (error: unknown): void => void errors.push(error);
   const running = await listContainers(engine, { label: [own, TASK_LABEL], status: ["running"] });
   const grace = { graceSeconds: ABANDONED_GRACE_SECONDS };
-  // One that does not stop is killed when it is removed.
+  // A container that fails to stop is killed when it is removed.
   await Promise.allSettled(running.map(({ id }) => stopContainer(engine, id, grace)));
   for (const taskId of (await executor.heldTaskIds?.()) ?? [])
     await executor.discard?.(taskId).catch(note);

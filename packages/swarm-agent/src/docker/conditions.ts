@@ -80,7 +80,7 @@ export class EngineConditions {
       if (problem === undefined) logger.info("the disk of the Docker Engine can be written again");
       else logger.warn(problem);
       onChange();
-      // The node gets no more containers, whose creation would fail and remove the images.
+      // Prune now. Normally a failed container creation triggers pruning, but a node with this condition is assigned no more containers.
       if (problem !== undefined) await pruneIfWanted(this.#parts);
     });
   }

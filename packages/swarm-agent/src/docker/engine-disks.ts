@@ -88,7 +88,7 @@ export class EngineDisks {
       task,
     );
     if (hostPlaces.length > 0) return this.known.findMissing(hostPlaces);
-    // The Engine mounts the others itself, and only while a container runs.
+    // The Engine mounts non-local volumes itself, and only while a container runs.
     if (volume !== undefined && !volume.isLocal) return undefined;
     const path = volume?.mountpoint ?? (await this.#futureFolderOf(name, signal));
     const allVolumes = dirname(dirname(path));

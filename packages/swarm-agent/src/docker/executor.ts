@@ -141,7 +141,7 @@ async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): 
   try {
     const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
     for (const container of await listContainers(engine, { label })) {
-      // Without the task's record, it is unknown whether its replica keeps them.
+      // Without the task's record, it is unknown whether its anonymous volumes must survive, so keep them for any container of a stack.
       const keepsVolumes = container.labels.has(STACK_LABEL);
       await removeContainer(engine, container.id, { keepsVolumes });
       await parts.engineNetworks.release(taskId, container.networks);

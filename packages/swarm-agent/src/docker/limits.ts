@@ -44,7 +44,7 @@ export const LIST_INTERVAL_MS = 30_000;
 /** Interval at which the labels and plugins of the Engine are read again. */
 export const INFO_INTERVAL_MS = 15_000;
 
-/** Longest attributes of a log line, as the Engine writes them. A line is shown without longer ones. */
+/** Maximum size of a log line's attributes, as the Engine writes them. Larger attributes are omitted from the line. */
 export const LOG_ATTRIBUTES_BYTES_MAX: number = 64 * 1024;
 
 /** Delay after a failed inspection of a container. While the Engine is unreachable, its process is checked at this interval. */
@@ -81,8 +81,7 @@ export const BACKLOG_BYTES_MAX: number = 1024 * 1024;
 export const LINE_OVERHEAD_BYTES = 200;
 
 /**
- * Lines that a container can write between the request for its existing lines and the one for new lines, which follows immediately. Of
- * more, the oldest are missing.
+ * Lines that a container can write between the request for its existing lines and the one for new lines, which follows immediately. If it writes more, the oldest are skipped.
  */
 export const RESUMED_LINES_MAX = 10_000;
 
@@ -141,7 +140,7 @@ export const VOLUME_STAGE_KEPT_MS: number = 24 * 60 * 60 * 1000;
 /** Interval at which the main processes of containers with traffic are checked. */
 export const EXIT_POLL_MS = 25;
 
-/** The interval is that much longer for each such number of them. */
+/** The poll interval grows by `EXIT_POLL_MS` for each batch of this many processes. */
 export const EXIT_POLL_PROCESSES = 100;
 
 /** How often the volumes are listed without an event. */

@@ -29,7 +29,7 @@ export interface ExecutorParts {
   readonly files: TaskFiles;
   readonly sockets: TaskSockets;
   readonly engineNetworks: EngineNetworks;
-  /** `undefined`: refuse tasks with networks. */
+  /** `undefined`: refuse tasks with `relayNetworkIds`. */
   readonly relay: TaskRelay | undefined;
   readonly taskNetworks: TaskNetworks | undefined;
   readonly node: TemplateNode;

@@ -5,7 +5,7 @@ import { ExecutorError, textOf } from "../errors.ts";
 /** File systems that exist only in memory: tmpfs and ramfs. */
 const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);
 
-/** Where Linux systems usually have one, best first. */
+/** The usual tmpfs mount points on Linux, in order of preference. */
 const PARENTS = ["/run", "/dev/shm"];
 
 /** Candidates for {@link createMemoryFolder}. */

@@ -21,7 +21,7 @@ export const KEPT_RESERVE_BYTES: number = 16 * 1024 * 1024;
 /** Retained logs of a node. */
 export const KEPT_LOGS_MAX = 10_000;
 
-/** Logs that are copied at the same time. Each may take this fraction of the budget; a longer one loses its middle. */
+/** Logs that are copied at the same time. Each may use an equal share of the budget; a longer one loses its middle. */
 export const KEPT_COPIES_MAX = 4;
 
 /** Time between two checks of the age and the budget of retained logs. */
@@ -51,7 +51,7 @@ export const SCAN_BYTES: number = 1024 * 1024;
 /** Bytes of records that are decoded without a pause. */
 export const SCAN_DECODED_BYTES: number = 64 * 1024;
 
-/** Longest record of a log file: JSON needs up to six bytes for one. A longer one counts as damaged. */
+/** Longest record of a log file: JSON needs up to six bytes to escape one byte. A longer one counts as damaged. */
 export const SCAN_RECORD_BYTES_MAX: number = 8 * LOG_LINE_BYTES_MAX;
 
 /** Reads of log files at the same time. Node.js has four threads for files, and Raft needs one. */

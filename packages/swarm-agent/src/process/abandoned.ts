@@ -39,7 +39,7 @@ export async function findAbandonedNodes(directory: string): Promise<readonly st
     const output = await linkOf(pid, "fd/1");
     const isDeleted =
       output.startsWith(join(resolve(directory), taskId)) && output.endsWith(" (deleted)");
-    // With other mounts, the same path is another directory.
+    // In another mount namespace, the same path may be a different directory.
     if (isDeleted && (await linkOf(pid, "ns/mnt")) === ownMounts) nodeIds.add(nodeId);
   }
   return [...nodeIds];

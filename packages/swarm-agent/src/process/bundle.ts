@@ -29,7 +29,7 @@ export interface ProcessBundles {
   release(): Promise<void>;
 }
 
-/** Reserves the bundles of a process task. On a node running as root, such a task defaults to an unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount, or as a copy if the node cannot mount. Other nodes cannot switch users. */
+/** Reserves the bundles of a process task. On a node running as root, such a task defaults to an unprivileged user, who cannot read the data directory. It therefore gets the bundle as a mount, or as a copy if the node cannot mount. A non-root node cannot switch users, so its tasks use the stored bundle directly. */
 export function holdBundles(
   store: BundleStore,
   task: Task,

@@ -122,7 +122,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   const path = process.env["PATH"] ?? PATH_DEFAULT;
   let features: readonly ProcessFeature[] | undefined;
   const files = (taskId: string): TaskFiles => createTaskFiles(join(directory, taskId), table);
-  // No task id has a dot.
+  // The dot prevents a clash with the task folders, since no task id contains one.
   const store = new BundleStore({ directory: join(directory, "bundles.d"), artifacts, clock });
   const disks = new KnownDisks({ directory, clock });
   const attached = new Map<string, Pick<LaunchSpec, "startAttached">>();
@@ -278,7 +278,7 @@ async function planLaunch(
   return {
     argv: [program, ...argv.slice(1)],
     environment,
-    // The node may not have the folder. The prefix enters it.
+    // The working directory may exist only in the task's mount namespace, so the command prefix changes into it.
     cwd: enterMounts.length === 0 ? cwd : "/",
     enter: [...setScore, ...setHostname, ...enterMounts, ...setUlimits, ...become],
     uid,

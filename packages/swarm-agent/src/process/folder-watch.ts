@@ -25,7 +25,7 @@ export function watchFolder(files: TaskFiles, clock: AgentClock): FolderWatch {
   let isClosed = false;
   const schedule = (): void => {
     timer = clock.setTimer(LIVENESS_POLL_MS, () => {
-      // The listeners read much more, and would find nothing new while the command runs.
+      // Wake the listeners only if the command is not running, because their checks are much more expensive.
       findMainPid(files).then((pid) => pid ?? poke(), poke);
       schedule();
     });

@@ -81,20 +81,20 @@ export const EXEC_SWEEPS_MAX = 10;
 /** Characters of a name in an archive for `docker cp`. */
 export const ARCHIVE_PATH_CHARS_MAX = 4_096;
 
-/** Characters of the names of all folders and links in such an archive, which are kept in memory. */
+/** Characters of the names of all folders and links in an archive for `docker cp`, which are kept in memory. */
 export const ARCHIVE_PATHS_CHARS_MAX: number = 8 * 1024 * 1024;
 
-/** Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, with their grace periods. */
+/** Time between SIGTERM and SIGKILL for the processes of a node whose records are gone, so that their own grace periods are unknown. */
 export const ABANDONED_GRACE_MS = 5_000;
 
 /** Interval between process scans while an abandoned node's processes are being stopped. */
 export const ABANDONED_POLL_MS = 200;
 
-/** Processes whose environments are read at the same time, to find those of such a node. */
+/** Process environments that are read concurrently when searching for an abandoned node's processes. */
 export const ENVIRONMENTS_AT_ONCE_MAX = 64;
 
-/** How often the node's `resolv.conf` and `hosts` are checked for a replacement, which removes those of tasks. */
+/** How often the host's `resolv.conf` and `hosts` are checked for replacement, which drops the tasks' mounts over them. */
 export const NAME_FILES_POLL_MS = 250;
 
-/** Time for mounting one of these files again. */
+/** Timeout for remounting a task's `resolv.conf` or `hosts`. */
 export const NAME_FILE_MOUNT_MS = 10_000;

@@ -35,7 +35,7 @@ export interface TaskFiles {
   readonly hosts: string;
   readonly variables: string;
   readonly execs: string;
-  /** Indicates whether the processes that the folder names are alive. */
+  /** The process table, for checking whether the recorded processes are alive. */
   readonly table: ProcessTable;
   create(): Promise<void>;
   /** The boot id at the task's start. `undefined` if it was never started. */
@@ -49,7 +49,7 @@ export interface TaskFiles {
   shim(): Promise<ProcessIdentity | undefined>;
   main(): Promise<ProcessIdentity | undefined>;
   exitCode(): Promise<number | undefined>;
-  /** Records that the task is being killed. Never rejects, like `putExitReason`: a task must end on a full disk too. Only this agent knows the value then. */
+  /** Records that the task is being killed. Never rejects, like `putExitReason`: a task must end on a full disk too. If the write fails, the value is kept only in memory. */
   putKilled(): Promise<void>;
   wasKilled(): Promise<boolean>;
   /** Empty if the task has no resource limits. */

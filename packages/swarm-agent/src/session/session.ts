@@ -45,7 +45,7 @@ export async function runSession(options: SessionOptions): Promise<SessionOutcom
   }
 }
 
-// Works even if `dial` ignores its signal; a connection that opens too late is closed.
+// Connects to the manager until `signal` is aborted, even if `dial` ignores it. A connection that opens too late is closed.
 async function dialWithin(
   { dial, manager, signal: ended }: SessionOptions,
   signal: AbortSignal,

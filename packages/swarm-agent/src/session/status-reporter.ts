@@ -142,7 +142,7 @@ export class StatusReporter {
     this.#timer = this.#clock.setTimer(delayMs, () => this.flush());
   }
 
-  // The timer restarts with each acknowledgement, while reports are unacknowledged.
+  // Restarts the acknowledgement timeout, or cancels it if no report is in flight.
   #watchDeadline(): void {
     this.#deadline?.cancel();
     this.#deadline = undefined;

@@ -23,7 +23,7 @@ export class EngineFolders {
     this.#clock = clock;
   }
 
-  /** Never rejects. */
+  /** Updates the Engine's folders if the cached ones are old. Never rejects. */
   async refresh(engine: EngineClient, mounts: readonly Mount[]): Promise<void> {
     if (monotonicMs(this.#clock) - this.#askedAtMs >= ENGINE_FOLDERS_AGE_MS)
       await this.#ask(engine);

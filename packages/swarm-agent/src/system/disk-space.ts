@@ -36,7 +36,7 @@ const pending = new Map<string, Promise<FileSystemStats>>();
 
 /**
  * Measures the disk of a path. Rejects if the path cannot be reached, and may never settle.
- * @param type The file system type from the mount table. Types that may hang are queried in a child process.
+ * @param type The file system type from the mount table. File systems that may hang are queried in a child process.
  */
 export function readDiskSpace(path: string, type?: string): Promise<FileSystemStats> {
   const reading =

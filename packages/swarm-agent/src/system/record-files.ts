@@ -35,7 +35,7 @@ export interface RecordFiles {
   problemOf?(folder: string, hadProblem: boolean, isBrief?: boolean): Promise<string | undefined>;
 }
 
-/** The file system of this machine. */
+/** The default `RecordFiles`: the local file system, through the Node.js `fs` module. */
 export const nodeRecordFiles: RecordFiles = {
   makeFolder: async (path) => {
     await mkdir(path, { recursive: true, mode: 0o700 });

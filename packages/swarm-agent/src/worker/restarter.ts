@@ -25,8 +25,7 @@ export interface RestarterOptions {
 }
 
 /**
- * Restarts the node's tasks during one outage of the managers. A task keeps its final state until only the start itself is
- * left. So if the managers return earlier, they learn of its end and decide as usual.
+ * Restarts the node's tasks during one outage of the managers. A task keeps its final state until its restart is fully prepared. If the managers return before that, they see that it ended, and apply the restart policy as usual.
  */
 export class Restarter {
   readonly #options: RestarterOptions;

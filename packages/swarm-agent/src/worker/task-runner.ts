@@ -104,7 +104,7 @@ export class TaskRunner {
   /** Updates the task. Its desired state never goes back. */
   assign(task: Task): void {
     this.#task = task;
-    // The managers have learned of an end after which this node restarted the task.
+    // The managers consider the task ended and may have replaced it, so stop the locally restarted instance.
     if (hasEnded(task) && this.#status.localRestarts !== undefined) this.#desire("shutdown");
     this.#desire(task.desiredState);
   }
@@ -206,14 +206,14 @@ export class TaskRunner {
     } catch (error) {
       if (signal.aborted) return;
       if (!isExecutorError(error) || error.code !== "temporary") return this.#fail(step, error);
-      // A task that runs is not ended because it cannot be observed.
+      // Failing to observe a task that may still be running is no reason to fail it, so retry without a deadline.
       const mayRun = step === "wait" && (await this.#created())?.status()?.exitCode === undefined;
       const lastError = mayRun ? undefined : deadline.failed(error);
       await (lastError === undefined ? this.#pause(error, signal) : this.#fail(step, lastError));
     }
   }
 
-  /** Does not wait for a step that hangs, because it may ignore its signal too. */
+  /** Runs one attempt of a step. At the deadline it rejects without waiting for the step, which may be ignoring its signal. */
   async #attempt(deadline: StepDeadline, signal: AbortSignal): Promise<TaskStatus> {
     const expired = new AbortController();
     deadline.begin((error) => expired.abort(error));
@@ -327,7 +327,7 @@ export class TaskRunner {
     };
   }
 
-  /** The volumes of a container never change. */
+  /** Records the container's volumes once, since they never change. */
   readonly #noteVolumes: StepOptions["onVolumes"] = (volumes) => {
     if (volumes.length > 0 && this.#status.volumes === undefined) this.#note({ volumes });
   };

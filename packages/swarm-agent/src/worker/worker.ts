@@ -64,7 +64,7 @@ export class Worker {
       this.#run(task, status, { isHeld: taskStateRank(status.state) < startedRank });
   }
 
-  /** From now on, starts tasks again that have ended. */
+  /** Enables local restarts of ended tasks, for the time that the node is isolated. */
   beginRestarts(options: Pick<RestarterOptions, "resumeTasks" | "contact" | "isCutOff">): void {
     if (this.#closed) return;
     const runAgain = (runner: TaskRunner, status: TaskStatus): void => {
@@ -296,7 +296,7 @@ export class Worker {
     if (runner === undefined) return;
     this.#runners.delete(taskId);
     this.#oneOffs.get(runner)?.abandon();
-    // Otherwise the next agent would take the task as wanted, and start another one on its data.
+    // Persist the removal. Otherwise a restarted agent would consider this task wanted, and start its replacement on the same data without waiting for it to stop.
     if (runner.isWanted() && !hasEnded({ status: runner.status() }))
       void this.#options.records.putTask({ ...runner.task(), desiredState: "remove" });
     this.#removing.set(taskId, { runner, next: undefined });

@@ -22,6 +22,6 @@ test("tasks that start at once leave the event loop to other work in between", a
     });
   await Promise.all(folders.map(run));
   expect(counts).toHaveLength(20);
-  // The count may be reset only after the first start of the next turn.
+  // The count may be reset only after the first start of the next event-loop iteration.
   expect(Math.max(...counts)).toBeLessThanOrEqual(2);
 });

@@ -6,7 +6,7 @@ import { settle } from "./clock.ts";
 /** One run of a step, with its own task. */
 export interface Trial {
   readonly step: (signal: AbortSignal) => Promise<unknown>;
-  /** Checks that the task can go on or be removed after the step. */
+  /** Checks that the task can continue or be removed after the step. */
   readonly after: () => Promise<void>;
 }
 

@@ -2,7 +2,7 @@ import type { AgentClock } from "../../src/clock.ts";
 
 /** A clock that only moves when told to. */
 export interface ManualClock extends AgentClock {
-  /** Runs what falls due, in order, and lets what it sets off go on. */
+  /** Runs the due timers in order, and lets the work that they trigger proceed. */
   advance(ms: number): Promise<void>;
   pending(): number;
 }
@@ -38,7 +38,7 @@ export function createManualClock(startMs = 1_000_000): ManualClock {
   };
 }
 
-/** Lets everything that is ready to go on do so. */
+/** Lets all pending callbacks run. */
 export async function settle(): Promise<void> {
   for (let turn = 0; turn < 5; turn += 1) {
     await new Promise((resolve) => {

@@ -1,7 +1,7 @@
 import { join, relative } from "node:path/posix";
 import type { RecordFiles } from "../../src/index.ts";
 
-/** Files in a map, which answer at once. */
+/** In-memory files whose operations complete immediately. */
 export class FakeFiles implements RecordFiles {
   texts = new Map<string, string>();
   /** Characters of all writes. */

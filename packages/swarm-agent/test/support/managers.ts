@@ -33,7 +33,7 @@ export interface FakeManagers {
   readonly sessions: FakeSession[];
   /** Node ids in the order in which they were dialled, failed attempts included. */
   readonly dialled: string[];
-  /** Node ids that do not answer the dialler: `refuse` at once, `hang` until it gives up. */
+  /** Node ids that do not answer the dialler: `refuse` immediately, `hang` until it gives up. */
   readonly broken: Map<string, "refuse" | "hang">;
 }
 

@@ -24,14 +24,14 @@ import {
 const DATA_NAME =
   /(?:(?<!meta|test)data|\b(?:db|database|storage|state|volumes?|uploads?|downloads|media|logs?|cache|tmp|backups?|letsencrypt))$/i;
 
-/** Matches the names of folders whose files people edit. For these, the owner and the target of its mount do not matter. */
+/** Matches the names of folders whose files people edit. For these, the folder's owner and mount target do not matter. */
 const CODE_NAME =
   /\b(?:src|site|static|public|dist|templates|scripts|migrations|dashboards|provisioning|conf\.d)$/i;
 
 /** Databases, logs, and the certificates of Traefik. */
 const DATA_FILE_NAME = /(?:\.(?:db|sqlite3?|log)|^acme\.json)$/i;
 
-/** Whether the application evidently writes to this mount. `owner` owns the project. */
+/** Whether the application evidently writes to this mount. `owner` is the uid that owns the project folder. */
 async function isData(
   { source = "", target = "", read_only: isReadOnly }: Mount,
   stats: Stats,

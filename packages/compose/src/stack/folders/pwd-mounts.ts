@@ -61,7 +61,7 @@ async function pwdMountsOf(
       const report = root.at("services", key, "volumes", index);
       if (mount.type !== "bind" || project.beganWithPwd?.([...report.path, "source"]) !== true)
         continue;
-      // A user who sets PWD to a folder that this machine lacks means a folder of the nodes.
+      // If PWD does not exist on this machine, the user set it deliberately to a path on the nodes.
       if ((await tryStat(pwd)) === undefined) continue;
       const { source = "", target = "" } = mount;
       const local = await resolveLocalPath(project, pwd, source);
@@ -87,7 +87,7 @@ async function resolveLocalPath(
   return way === undefined ? path : join(directory, way);
 }
 
-/** A new mount must see the files of a deployed one that lies in it or around it. */
+/** Returns the host path for a new mount that overlaps an already deployed host mount, so that both see the same files. */
 function sharedPathOf(path: string, mounts: readonly PwdMount[]): string | undefined {
   for (const { local, deployed } of mounts)
     if (

@@ -37,12 +37,12 @@ export class Attachments implements ContainerAttachments {
   readonly #options: AttachmentOptions;
   readonly #setup: ContainerSetup;
   readonly #closed = new AbortController();
-  /** Attachments that may not have their container yet, and whether the Engine has responded by now. */
+  /** Attachments whose container may not exist yet. The value is true once the Engine has responded to the create or connect request. */
   readonly #preparing = new Map<string, boolean>();
-  /** Ids of the attached containers at the last comparison. `undefined` while they are listed. */
+  /** Ids of the attached containers at the last reconciliation. `undefined` while they are being listed. */
   #attached: ReadonlySet<string> | undefined;
   #last: Promise<void> = Promise.resolve();
-  /** The comparison that has not begun yet. */
+  /** The queued reconciliation, which has not begun yet. */
   #next: Promise<void> | undefined;
   readonly #backoff = new Backoff(ATTACHMENTS_RETRY_MS_MIN, ATTACHMENTS_RETRY_MS_MAX);
   #retry: { cancel(): void } | undefined;
@@ -99,7 +99,7 @@ export class Attachments implements ContainerAttachments {
       const containers = await listPlainContainers(this.#parts.engine, this.#closed.signal);
       await restoreNetworks(this.#parts, this.#options, containers);
     } catch {
-      // The next comparison tries again, and logs the reason.
+      // The next reconciliation tries again, and logs the reason.
     }
   }
 
@@ -149,9 +149,9 @@ export class Attachments implements ContainerAttachments {
     this.#retry = this.#parts.clock.setTimer(delayMs, () => void this.synchronise());
   }
 
-  /** Resolves with whether there are attachments. A failure of one item is thrown when all others are done. */
+  /** Reconciles once, and resolves to whether any attachments exist. Failures of single items are thrown after all items were processed. */
   async #compare(): Promise<boolean> {
-    // Only here: a list that was begun earlier may not have the container.
+    // Drop finished preparations only right before listing: a listing that began earlier may lack the container, and its address would be freed.
     for (const [id, isAnswered] of this.#preparing) if (isAnswered) this.#preparing.delete(id);
     this.#attached = undefined;
     const all = await listPlainContainers(this.#parts.engine, this.#closed.signal);
@@ -179,7 +179,7 @@ export class Attachments implements ContainerAttachments {
     const { store } = this.#options;
     const user = users.get(addressKey(attachment));
     if (user === undefined) {
-      // First, because the network's bridge disappears with the node's last address in it.
+      // Release the Engine's network first, because the network's bridge disappears with the node's last address in it.
       await this.#parts.engineNetworks.release(id, [engineNetworkName(networkId)]);
       await store.remove(id);
     } else if (
@@ -193,7 +193,7 @@ export class Attachments implements ContainerAttachments {
     }
   }
 
-  /** Compares after each event that may concern an attached container, and after each gap in the events. */
+  /** Reconciles after each event that may concern an attached container, and after each gap in the events. */
   async #watch(): Promise<void> {
     const { engine, clock } = this.#parts;
     const { signal } = this.#closed;

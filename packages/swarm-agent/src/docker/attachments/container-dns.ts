@@ -13,7 +13,7 @@ export async function prepareDns(
   host: Pick<AttachmentOptions, "useResolvers">,
 ): Promise<Pick<PreparedEndpoint, "dnsSearch" | "labels">> {
   if (dns === undefined) return {};
-  // A copy of another container has the node's server already, and the label.
+  // A container cloned from another one already has the node's DNS server and the label.
   const hasOwn = dns.servers.length > 0 && dns.servers[0] !== network.gateway;
   if (hasOwn) await host.useResolvers?.(network, dns.servers);
   const { search, options } = resolverSettingsOf(dns, await readResolverOfNode());

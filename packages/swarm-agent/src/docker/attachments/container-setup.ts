@@ -23,10 +23,7 @@ interface Connections {
   readonly hasLocalNames: boolean;
 }
 
-/**
- * Sets inside of running containers what `docker network connect` cannot set: the DNS server, and on some Engines the
- * MAC address. Each start of a container needs it again.
- */
+/** Configures, inside running containers, what `docker network connect` cannot: the DNS server, and on some Engines the MAC address. This must be repeated after each container start. */
 export class ContainerSetup {
   readonly #parts: Pick<ExecutorParts, "engine">;
   readonly #host: Host;
@@ -75,7 +72,7 @@ export class ContainerSetup {
     const server = String(listAt(details, "HostConfig", "Dns")[0]);
     const target = gateways.includes(server) ? undefined : gateways[0];
     const own = endpoints[0]?.address ?? "";
-    // The rules must not get into another namespace.
+    // Verify that the pid is the container's, so that the rules are not installed in another network namespace.
     if (target !== undefined) await findDevice(pid, own);
     if (target !== undefined || !isFirst) {
       await setResolverSource(pid, target === undefined || hasLocalNames ? undefined : own);
@@ -86,7 +83,7 @@ export class ContainerSetup {
 }
 
 /**
- * Commands that send the container's queries to `server`, or that end this. The source address must be the container's own
+ * Builds the nft commands that redirect the container's DNS queries to `server`, or remove the redirection if it is `undefined`. The source address must be the container's own
  * in that network, because it decides which names are visible.
  *
  * With local names, only the queries that the Engine's resolver passes on are redirected. That needs `--dns` since Engine
@@ -126,7 +123,10 @@ async function setMac(pid: number, address: string): Promise<void> {
   await runInside(pid, ["ip", "link", "set", "dev", device, "address", macOf(address)]);
 }
 
-/** @throws if the process does not have the address. If this node runs in a container, the id may be another process's. */
+/**
+ * Finds the network interface with this address in a process's namespace.
+ * @throws if there is none. If this node runs in a container, the pid may belong to another process.
+ */
 async function findDevice(pid: number, address: string): Promise<string> {
   const line = await runInside(pid, ["ip", "-o", "addr", "show", "to", address]);
   const [, device] = line.split(/\s+/);
@@ -134,7 +134,7 @@ async function findDevice(pid: number, address: string): Promise<string> {
   return device;
 }
 
-/** Runs a program of this host in the network of a process. */
+/** Runs a host program in the network namespace of a process. */
 function runInside(pid: number, command: readonly string[]): Promise<string> {
   const args = [`--net=/proc/${pid}/ns/net`, ...command];
   return runProgram("nsenter", args, { timeoutMs: CONTAINER_NETWORK_COMMAND_MS });

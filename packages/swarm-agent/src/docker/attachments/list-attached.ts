@@ -36,7 +36,7 @@ export async function listPlainContainers(
     .map((item) => ({
       id: textAt(item, "Id"),
       name: nameOf(item),
-      // A new container has its names already: others may look for it as soon as it runs.
+      // A created container counts as running, so that its DNS names resolve as soon as it starts.
       isStopped: !["created", "running", "paused"].includes(textAt(item, "State")),
       endpoints: entriesAt(item, "NetworkSettings", "Networks").flatMap(readEndpoint),
       hasLocalNames: entriesAt(item, "NetworkSettings", "Networks").some(

@@ -11,8 +11,7 @@ type Parts = Pick<ExecutorParts, "engine" | "engineNetworks">;
 type Host = Pick<AttachmentOptions, "networkAt">;
 
 /**
- * `docker network prune` removes networks that only stopped containers use, and these cannot start any more. Creates such
- * networks again, and connects the containers to them, which replaces the old network's id in their settings.
+ * Recreates the networks of stopped containers, which cannot start after `docker network prune` has removed them, and connects the containers to them, which replaces the old network's id in their settings.
  * @returns What failed, for each container. @throws EngineError.
  */
 export async function restoreNetworks(

@@ -35,7 +35,7 @@ export interface AttachmentOptions {
   readonly gatewayOf: (networkId: string) => string | undefined;
   /** Called when a running container was connected to the bridge of a network. */
   readonly started: (networkId: string) => Promise<void>;
-  /** Makes the node's DNS server ask these servers for the container at this address. Without any, those of the node. */
+  /** Sets the upstream DNS servers for the container at this address. An empty list selects the node's own upstream servers. */
   readonly useResolvers?:
     | ((address: NetworkAddress, servers: readonly string[]) => Promise<void>)
     | undefined;

@@ -17,7 +17,7 @@ type Parts = Pick<ExecutorParts, "processes" | "exits" | "clock">;
 export class ContainerProcess {
   readonly #parts: Parts;
   #known: ContainerPid | undefined;
-  /** Whether it was found while the Engine said that it runs. `undefined`: only an earlier agent has seen it. */
+  /** Whether the process was visible on this machine while the Engine reported it as running. `undefined`: only an earlier agent has seen it. */
   #wasFound: boolean | undefined;
 
   /** @param recorded What an earlier agent has seen. */

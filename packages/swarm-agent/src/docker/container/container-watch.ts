@@ -95,7 +95,7 @@ export class ContainerWatch {
   async wasFoundDead(container: Container, signal: AbortSignal): Promise<boolean> {
     const wasSeen = this.#lastRunning !== undefined || this.#exitCode !== undefined;
     if (wasSeen || container.isRunning || container.exitCode !== FOUND_DEAD_EXIT_CODE) return false;
-    // Until the response, the task counts as running. Only a container that this agent started may have ended just now.
+    // The task counts as running until this returns, so wait for a late `die` event only if the container started during this agent's lifetime.
     const isNew = container.startedAtMs >= performance.timeOrigin;
     return !(await hasExitedUnsignalled(this.#options, container, signal, isNew));
   }
@@ -140,7 +140,7 @@ export class ContainerWatch {
         return this.#isExcused ? { ...container, health: "starting" } : container;
       }
       if (container === undefined || container.status === "created") return container;
-      // An Engine that shuts down may still have responded. It does not respond to a second request.
+      // Inspect again, to find out whether the Engine's shutdown stopped the container: in that case it refuses the second request.
       return await inspectContainer(engine, name, { signal });
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;

@@ -70,7 +70,7 @@ export class ContainerController implements Controller {
   /** The last creation or start; never rejects. The next step waits for it. */
   #change: Promise<void> = Promise.resolve();
   #removed = false;
-  /** A stop that fails leaves the container running, and it may turn healthy again. */
+  /** Whether a stop was attempted. After a failed stop, the container keeps running and may have to be reported as serving again. */
   #wasStopping = false;
 
   constructor(preparation: Preparation) {
@@ -400,7 +400,7 @@ export class ContainerController implements Controller {
     }
   }
 
-  /** Secrets are deleted when the task ends, since its removal may be days later. */
+  /** Deletes the task's secrets and configs. This happens when the task ends, since its removal may be days later. */
   async #removeFiles(): Promise<void> {
     const { task, parts } = this.#preparation;
     // The removal of the task tries again, and reports a failure.

@@ -59,7 +59,7 @@ function networkingOf({ task, networks, apiMinor }: ContainerPlan): object {
   };
 }
 
-/** `KEY` without a value removes the image's variable. */
+/** Expands the templates in the value of `KEY=value`. A bare `KEY`, which unsets the image's variable, is unchanged. */
 function expandValue(entry: string, expand: (text: string) => string): string {
   const at = entry.indexOf("=") + 1;
   return at === 0 ? entry : entry.slice(0, at) + expand(entry.slice(at));

@@ -34,7 +34,7 @@ export async function withoutNdots(task: Task): Promise<Task> {
   const settings = await settingsWithNdots(task);
   if (settings === undefined) return task;
   const others = settings.options.filter((option) => !isNdots(option));
-  // For an empty list, the Engine would take the options of the host. This one is a default.
+  // With an empty list, the Engine would use the host's options. `attempts:2` is the resolver's default, so it changes nothing.
   const options = others.length > 0 ? others : ["attempts:2"];
   const dns = { servers: [], search: [], ...task.spec.container.dns, options };
   return { ...task, spec: { ...task.spec, container: { ...task.spec.container, dns } } };

@@ -39,7 +39,7 @@ interface NameFile {
 }
 
 /**
- * Creates the task's container, with an own `/etc/hosts` and `resolv.conf` where those of the Engine would mislead it.
+ * Creates the task's container, with a custom `/etc/hosts` and `resolv.conf` where those of the Engine would mislead it.
  * @throws like {@link ensureContainer}
  */
 export async function provideWithNameFiles(
@@ -78,7 +78,7 @@ export async function provideWithNameFiles(
   for (const { target, text } of needed) await writeFile(sourceOf(target), text(id));
 }
 
-/** Whether a reboot has deleted such a file of a container that waits for its start. */
+/** Whether a reboot has deleted the custom `/etc/hosts` or `resolv.conf` of a container that has not started yet. */
 export function lacksNameFile({ mountSources }: Container, taskId: string): boolean {
   const endings = [HOSTS_FILE, RESOLVER_FILE].map((file) => `/${taskId}/${basename(file)}`);
   return mountSources.some(

@@ -15,13 +15,13 @@ export async function findRelabels({
   spec: { container },
   newPaths = [],
 }: Task): Promise<Relabels> {
-  // The Engine creates a missing path that it is asked to label. It must refuse one whose data may be elsewhere.
+  // The Engine creates a missing path that it is asked to label. So label only new or existing paths: any other must fail to mount, since its data may be on another node.
   const mayBind = async (path: string): Promise<boolean> =>
     newPaths.includes(path) || isAccessible(path);
   const relabels = new Map<string, "z" | "Z">();
   for (const { type, source, target } of container.mounts ?? []) {
     const asked = container.labels[`${RELABEL_LABEL}${target}`];
-    // Bundles share their files.
+    // Bundles share files through hard links, so they need the shared label.
     if (type === "bundle") relabels.set(target, "z");
     else if (type === "bind" && (asked === "z" || asked === "Z") && (await mayBind(source)))
       relabels.set(target, asked);

@@ -11,7 +11,7 @@ const hasher = await xxhash();
 const ZEROS = Buffer.alloc(COPY_BLOCK_BYTES);
 const HASH_OF_ZEROS = Buffer.alloc(HASH_BYTES);
 HASH_OF_ZEROS.writeBigUInt64LE(hasher.h64Raw(ZEROS));
-/** A thread reads one file at a time. */
+/** Shared read buffer, which is safe because a thread reads one file at a time. */
 const buffer = Buffer.allocUnsafe(COPY_STEP_BYTES);
 
 /** The sender's record of a data file: the content of one file in a copy store. */

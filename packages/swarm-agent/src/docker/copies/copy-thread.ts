@@ -58,7 +58,7 @@ function progress(): void {
   post({ type: "progress" });
 }
 
-/** Lets the main thread do the call, because only that thread has the Engine and the pauses. */
+/** Forwards a call to the main thread, which owns the Engine client and the pause registry. */
 async function call<T>(type: keyof SourceContainers, ...args: unknown[]): Promise<T> {
   post({ type, args });
   const [answer] = (await once(port, "message")) as [T];

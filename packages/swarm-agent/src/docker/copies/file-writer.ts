@@ -6,7 +6,7 @@ export type WriteRecord = Extract<CopyRecord, { type: "blocks" | "file" }>;
 
 /** Applies a write to a data file in `folder`, where files are named by number. Replaying all writes is idempotent. */
 export function writeInto(folder: string, change: WriteRecord): void {
-  // The number comes from another node.
+  // The file number comes from another node. `toFixed` throws for a string, which prevents path traversal.
   const fd = openSync(
     `${folder}/${change.file.toFixed()}`,
     constants.O_WRONLY | constants.O_CREAT,

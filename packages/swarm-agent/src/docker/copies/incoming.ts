@@ -78,7 +78,7 @@ export class IncomingCopy {
     const point = { atMs, storeMs, name, origin, moment };
     const summary = { ...manifest.summarize(head, end.isWhole), ...point };
     await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveSpace);
-    // The files may grow by as much as the journal has.
+    // Applying the journal may grow the data files by up to its size.
     await this.#reserveSpace(statSync(this.#path("journal")).size);
     await this.#saveLastCopy(begun);
     return { summary, end };

@@ -13,7 +13,7 @@ export const COPY_ENTRIES_MAX = 500_000;
 /** The heap of the thread that copies. */
 export const COPY_HEAP_MB_MAX = 1_024;
 
-/** A file that is larger than this, and consists of holes to 95 %, is not copied. Node cannot skip holes while it reads. */
+/** The maximum size of a sparse file that is over 95 % holes. A larger one fails the incremental copy, because Node.js cannot skip holes while reading. */
 export const COPY_SPARSE_BYTES_MAX = 16_000_000_000;
 
 /** Files that are open at the same time. */

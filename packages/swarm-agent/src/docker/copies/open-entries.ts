@@ -62,7 +62,7 @@ export async function readExtendedAttributes(
   return found;
 }
 
-/** Lets tar pack the members, and takes their attributes from the headers. The name of each member is a descriptor. */
+/** Archives the members with tar, and extracts their attributes from the headers. Each member is named after a file descriptor. */
 async function readAttributes(
   folder: string,
   members: readonly string[],

@@ -25,7 +25,7 @@ export interface Pause {
 export interface PauseGuardOptions {
   /** The containers to freeze. */
   readonly own: readonly Freezer[];
-  /** These, and the containers that are frozen already. */
+  /** The containers in `own`, plus those that the user had already paused. */
   readonly all: readonly Freezer[];
   readonly maxMs: number;
   /** The pause lock, which the guard releases after thawing. */
@@ -33,7 +33,7 @@ export interface PauseGuardOptions {
   readonly clock: AgentClock;
 }
 
-/** Freezes its arguments. Thaws them after `LIMIT` seconds, when its input closes, or on a signal. It needs no running node for that. */
+/** A shell script that freezes the cgroups whose freezer files are its arguments. It thaws them after `LIMIT` seconds, when stdin closes, or on a signal, even if the node has died. */
 const SCRIPT = `
 thaw() { for file; do echo "$THAWED" >"$file"; done; kill -9 0; }
 trap 'thaw "$@"' TERM HUP INT

@@ -1,4 +1,4 @@
-// Copies are sequences of records, both between nodes and in files. A record is the lengths of its two parts, JSON, and data.
+// The record format of copies, both on the wire and in files. Each record is two 32-bit lengths, followed by a JSON part and a binary part of those lengths.
 import { appendFileSync, createReadStream } from "node:fs";
 import { brotliCompressSync, brotliDecompressSync, constants } from "node:zlib";
 import type { CopiedVolume, Labels } from "@waggle/swarm-state";

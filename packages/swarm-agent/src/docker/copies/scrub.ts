@@ -34,7 +34,7 @@ export async function scrubStore(store: CopyStore, progress: Progress): Promise<
 
   const file = join(store.folder, "checked");
   const position = parsePosition(await readText(file));
-  // The clock can jump back.
+  // Compare the absolute difference, because the clock can jump back.
   if (Math.abs(Date.now() - position.atMs) < position.restMs) return;
   const items = await listScrubItems(store, chain, progress);
   let done = position.done < items.length ? position.done : 0;

@@ -56,7 +56,7 @@ export async function* streamChanges(
 ): AsyncGenerator<CopyRecord> {
   const { workFolder, volumes, base, askedAtNs = process.hrtime.bigint() } = request;
   const id = randomUUID();
-  // On a busy node, the calls to the Engine and the start of this thread have taken seconds.
+  // Measure from the request: on a busy node, the Engine calls and the start of this thread can take seconds.
   const startMs = performance.now() - Number(process.hrtime.bigint() - askedAtNs) / 1e6;
   const scratch = join(workFolder, `${id}.work`);
   try {
@@ -116,7 +116,7 @@ async function* sendWithOthers(copy: Copy): AsyncGenerator<CopyRecord, SendResul
   const { request, passes } = copy;
   let idle = yield* whileRunning(copy);
   const hasWaitedLong = yield* waitAt(copy, "sent");
-  // What has changed meanwhile would prolong the pause.
+  // After a long wait, send the new changes first, because they would prolong the pause.
   if (hasWaitedLong) {
     idle = yield* whileRunning({ ...copy, request: { ...request, isThorough: false } });
   }
@@ -177,7 +177,7 @@ async function* inPause(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
   const { request, containers, passes, scratch, progress } = copy;
   const spool = join(scratch, "spool");
   const clones = new Map<string, DataFileState>();
-  // A clone first waits for the dirty pages of its file.
+  // Sync before the pause, because cloning a file waits for its dirty pages.
   await sync(request);
   const before = await containers.list();
   yield* waitAt(copy, "ready");

@@ -57,8 +57,7 @@ export class SentIndex {
   }
 
   /**
-   * The content that the store has for a file, or a new one. A renamed file keeps its content. A file that has replaced another
-   * takes over that one's, because programs often save a file in this way.
+   * Returns the data file that stores a file's content, or allocates a new one. A renamed file keeps its data file. A file that replaced another inherits that one's data file, because programs often save by writing and renaming.
    * @param changed - The inodes of all changed entries.
    */
   contentOf(path: string, { inode }: EntryStat, changed: ReadonlySet<string>): DataFileState {

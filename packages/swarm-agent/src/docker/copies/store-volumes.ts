@@ -11,7 +11,7 @@ import { removeVolume } from "../volumes/engine-calls.ts";
 import { readSummary } from "./manifest.ts";
 
 /**
- * Driver options that protect a volume, since the Engine never prunes one with options. These take effect only if a container mounts the volume, which then gets
+ * Driver options that protect a volume, since the Engine never prunes one with options. The options take effect only if a container mounts the volume, which then gets
  * an empty folder. The store is in the volume's own folder on the disk, as it would be without them.
  */
 const NOT_PRUNED = { type: "tmpfs", device: "tmpfs" };

@@ -38,7 +38,7 @@ export interface UnpackedVolume extends CopyStage {
 }
 
 /**
- * Builds the folders of a copy store's volumes, inside the store, until its next use. Their files are hard links to the store's.
+ * Rebuilds the directory trees of a copy store's volumes inside the store, where they stay until it is next opened. Their files are hard links to the store's data files, or to duplicates if recovery points depend on those.
  * GNU tar and cp do the work, because Node can set no extended attributes or exact times, and can make no pipes or devices.
  */
 export async function unpackStore(

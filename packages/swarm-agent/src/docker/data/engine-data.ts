@@ -37,7 +37,7 @@ export class EngineData implements NodeDataAccess {
   }
 
   async measure(place: string): Promise<DataFacts | undefined> {
-    // The empty mount point says nothing about the data, and a deployment must not look for them on another node.
+    // Report data on a missing disk as non-empty, so that a deployment does not look for it on another node.
     if (await this.#parts.disks.isMissing(place).catch(rethrow)) return { isEmpty: false };
     if (place.startsWith("/")) {
       const isEmpty = await isEmptyFolder(place);
@@ -98,7 +98,7 @@ export class EngineData implements NodeDataAccess {
     const result = await orTimeout(clock, MEASURE_WAIT_MS, counting);
     if (result !== "timeout") return result;
     const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(place) ?? {};
-    // An old size does no harm, but an old time would let newer data pass for older ones.
+    // A stale size is harmless, but a stale modification time would make newer data look older than another copy.
     const isRecent = clock.now() - endedAtMs <= CHANGE_TIME_AGE_MS_MAX;
     return { bytes, changedAtMs: isRecent ? changedAtMs : undefined };
   }

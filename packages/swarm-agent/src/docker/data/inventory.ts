@@ -126,7 +126,7 @@ function storedIn(volumes: readonly EngineVolume[]): NonNullable<NodeVolumes["st
 function itemOf(volume: EngineVolume, engineId: string): NodeVolume {
   const { labels } = volume;
   const stack = labels.get(STACK_LABEL) ?? labels.get(COMPOSE_PROJECT_LABEL);
-  // Cloned machines have the same id.
+  // Include the creation time, because cloned machines have the same Engine id.
   const origin = `${engineId} ${volume.createdAt}`;
   return {
     name: volume.name,

@@ -45,7 +45,7 @@ async function volumesOfImage(
 ): Promise<string[]> {
   const name = engineImageName(spec.container.image);
   const image = await engine.call("GET", `${imagePath(name)}/json`, { signal });
-  // Engine 28 describes no image of which it has a layer only unpacked. A container still gets the image's settings.
+  // Engine 28 returns no details for an image if it has one of the layers only in unpacked form. A probe container still inherits the image's settings.
   const described =
     textAt(image, "Os") === ""
       ? await probeContainer(engine, `waggle-image-probe-${id}`, name)
@@ -68,10 +68,7 @@ export function unnamedVolumesOf(
   return volumes.filter(({ name, target }) => !named.has(target) && isOwn(name));
 }
 
-/**
- * The task with the label of its stack on the volumes that it creates. So they have an owner after the stack is removed.
- * Only a name with `_` can be taken for that of a stack.
- */
+/** Adds the stack label to the volumes that a task creates, so that their owner is known after the stack is removed. Only names containing `_` are labelled, since only they look like `STACK_VOLUME`. */
 export function withVolumeOwner(task: Task): Task {
   const { container } = task.spec;
   if (container.mounts === undefined) return task;

@@ -45,7 +45,7 @@ export interface Container {
   readonly hasTerminal: boolean;
   /** Whether its log options, or the Engine's defaults for them, add attributes to each line. */
   readonly hasLogAttributes: boolean;
-  /** The current file of its log, if the driver names one, and how many files it may have. */
+  /** The current log file, if the driver reports one. `count` is the maximum number of log files (`max-file`). */
   readonly logFiles: {
     readonly path: string;
     readonly count: number;

@@ -74,7 +74,7 @@ export class ImageStore {
     }
   }
 
-  /** The task with the copy or the node's own image, if the node has only that. Call it after {@link provide}. */
+  /** Returns the task with the image name that is available on this node: the pinned image, the managers' copy, or a local tag. Call it after {@link provide}. */
   async withLocalImage(task: Task, signal: AbortSignal): Promise<Task> {
     const { container } = task.spec;
     const copy = await this.#copyFor(container, signal);

@@ -28,7 +28,7 @@ export function engineImageName(image: string): string {
   return `${parseImageName(image)?.repository}:${digest.slice("sha256:".length)}`;
 }
 
-/** The images that the node may remove from the Engine: those of the managers' store, builds, and marked ones of registries. */
+/** Pulls images from the managers' image store, and garbage-collects them, along with built images and registry images that carry a marker tag. */
 export class StoredImages {
   readonly #options: StoredImagesOptions;
   /** When each image became unused, by its name in the Engine. Reset by a restart. */
@@ -46,7 +46,10 @@ export class StoredImages {
       this.#unusedSinceMs.delete(`${mark}:${digest}`);
   }
 
-  /** Gives the image the name {@link engineImageName}. @throws EngineError, ExecutorError. */
+  /**
+   * Pulls an image from the managers, and tags it as {@link engineImageName}.
+   * @throws EngineError, ExecutorError.
+   */
   async pull(options: Pick<PullOptions, "name" | "signal" | "report">): Promise<void> {
     const { engine, clock, artifacts } = this.#options;
     const { repository, tag: digest } = options.name;
@@ -118,7 +121,7 @@ export class StoredImages {
   }
 }
 
-/** The image store of containerd lists names with a digest too. */
+/** An image's tags, without the digest references that containerd's image store also lists. */
 function tagsOf(image: unknown): string[] {
   return listAt(image, "RepoTags")
     .map(String)

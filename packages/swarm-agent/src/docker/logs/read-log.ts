@@ -193,7 +193,7 @@ function secondsOf(ms: number): string {
   return `${Math.floor(whole / 1000)}.${String(whole % 1000).padStart(3, "0")}000000`;
 }
 
-/** Converts `2026-12-23T00:38:28.063793569Z` to `1798000000.063793569`. */
+/** Converts an RFC 3339 timestamp to Unix seconds with nine decimal places. */
 function secondsOfStamp(stamp: string): string {
   const fraction = /\.(\d{1,9})/.exec(stamp)?.[1] ?? "0";
   return `${Math.floor(Date.parse(stamp) / 1000)}.${fraction.padEnd(9, "0")}`;

@@ -76,7 +76,7 @@ export class EngineNetworks {
         textAt(addressing, "Gateway") === network.gateway &&
         textAt(found, "Options", "com.docker.network.bridge.name") === network.bridge;
       if (isSame && !(mustBeOpen && isClosed(found))) return;
-      // The node reports a closed network in which containers run.
+      // A network that drops traffic cannot be recreated while containers run in it. `findClosedNetworks` reports it instead.
       if (isSame && entriesAt(found, "Containers").length > 0) return;
       await this.#engine.call("DELETE", `/networks/${name}`);
     }
@@ -142,13 +142,13 @@ function describe(name: string, network: TaskNetwork, nodeId: string, isOpen: bo
 const MODE = "nat-unprotected";
 const IPV4_MODE = "com.docker.network.bridge.gateway_mode_ipv4";
 
-/** The options of a network on such an Engine. */
+/** The network options for an Engine that uses nftables. */
 export const OPEN_OPTIONS: Readonly<Record<string, string>> = {
   [IPV4_MODE]: MODE,
   "com.docker.network.bridge.gateway_mode_ipv6": MODE,
 };
 
-/** Whether such an Engine drops connections to the published ports in this inspected network. */
+/** Whether an Engine that uses nftables drops connections to the published ports in this inspected network. */
 export function isClosed(network: unknown): boolean {
   return at(network, "Internal") !== true && textAt(network, "Options", IPV4_MODE) !== MODE;
 }

@@ -41,7 +41,7 @@ export async function replaceSocket(
   return result;
 }
 
-/** Whether it mounts the whole folder. With shared propagation, a mount on top would also hide the socket on the host. */
+/** Whether the mount binds a whole folder that contains the Docker socket. False with shared propagation, where mounting over the socket would also hide it on the host. */
 async function containsSocket(
   { type, source, bind }: Mount,
   folders: readonly string[],

@@ -28,8 +28,7 @@ server.listen(path, () => {
 /**
  * Makes sure that a Unix socket at `path` passes its connections on to `target`, also after this process has ended.
  *
- * A container that mounts a socket keeps that very file, and a server that starts again creates another. So a process of
- * its own listens at `path`. It ends when the file and all hard links to it are deleted. A new file has the mode 0600.
+ * A bind mount pins the socket's inode, but a restarted server creates a new one. So a detached proxy process listens at `path`. It ends when the file and all hard links to it are deleted. A new file has the mode 0600.
  * Linux only.
  * @throws if the socket cannot be created.
  */

@@ -98,7 +98,7 @@ export class TaskSockets {
   async #link(path: string, target: string): Promise<void> {
     if (await isDead(path)) await this.#share(path);
     await provideSteadySocket(path, target);
-    // Who may use the Engine's socket in a container may use this one. Only root can give it to another user.
+    // Copy the owner and mode of the Engine's socket, so that the same users have access. Only root can change the owner.
     const { uid, gid, mode } = await stat(this.#options.engineSocket);
     await chown(path, process.getuid?.() === 0 ? uid : -1, gid).catch(() => undefined);
     await chmod(path, mode & 0o777);

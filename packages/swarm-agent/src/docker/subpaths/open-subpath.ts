@@ -35,7 +35,7 @@ export async function openSubpath(
       await parent.close();
       const stats = await handle.stat();
       if (!stats.isDirectory() && !stats.isFile()) throw new Error("is no file or folder");
-      // As the Engine creates the source of a bind mount, whatever the umask of this process.
+      // Use the mode that the Engine gives a missing bind source, regardless of this process's umask.
       if (isNew && stats.isDirectory()) await chmod(pathOfHandle(handle), 0o755);
     }
     return handle;

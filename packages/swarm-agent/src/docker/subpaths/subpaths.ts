@@ -77,7 +77,7 @@ function creates({ volume }: Mount): boolean {
   return volume?.labels?.[CREATE_SUBPATH_LABEL] === "true";
 }
 
-/** Creates the volume as its container would. `undefined` if this process cannot reach the files. */
+/** Opens a mount's subpath, first creating the volume as the container would. `undefined` if this process cannot reach the volume's files. */
 async function open(
   engine: EngineClient,
   mount: Mount,

@@ -28,7 +28,7 @@ async function mapsUserIds(engine: EngineClient): Promise<boolean> {
   return options.some((option) => /^name=(userns|rootless)/.test(String(option)));
 }
 
-/** This creates a new volume. The path of an existing one may also exist here, although the Engine runs in a virtual machine. */
+/** Whether this process can see the Engine's volume folders. It probes with a new volume, because an existing volume's path may also exist here although the Engine runs in a virtual machine. */
 async function canSeeFolders(engine: EngineClient, nodeId: string): Promise<boolean> {
   const name = `waggle-probe-${nodeId}`;
   const probe = await createVolume(engine, name, {});

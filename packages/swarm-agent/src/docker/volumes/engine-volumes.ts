@@ -62,7 +62,7 @@ export class EngineVolumes {
     const query = { filters: { volume: [name], status: RUNNING } };
     const users = await this.#engine.call("GET", "/containers/json", { query, signal });
     return {
-      // Cloned machines have the same id.
+      // Include the creation time, because cloned machines have the same Engine id.
       identity: `${textAt(info, "ID")} ${volume.createdAt}`,
       isLocal: volume.isLocal,
       labels: Object.fromEntries([...volume.labels].filter(([key]) => key !== STAGE_LABEL)),
@@ -96,7 +96,7 @@ export class EngineVolumes {
   ): Promise<void> {
     const peeked = await orAborted(peek(validateArchiveStream(archive)), signal);
     await this.#removeReplacedVolume(name, options, signal);
-    // No task mounts a staging volume, so a staging volume needs no mark.
+    // No task mounts a staging volume, so it needs no "unused" marker volume.
     const isStage = name === stagingVolumeName(options.moveId);
     if (!isStage) await createVolume(this.#engine, unusedMarkOf(options.moveId), {});
     const created = await createVolume(this.#engine, name, withCopyLabel(options.labels, options));

@@ -13,7 +13,7 @@ const STATES = ["incoming", "complete", "swapping"] as const;
 
 /**
  * A staging volume, which holds the new data of another one. It has one folder, whose name is its state, so a rename changes the
- * state. That folder has the new data in `new`. A swap moves them out, and the old data into `old`.
+ * state. That folder has the new data in `new`. A swap moves the target volume's data into `old`, and `new` into the target volume.
  */
 export interface StagingVolume {
   readonly name: string;
@@ -53,7 +53,7 @@ export function isHalfSwapped({ state, hasNew }: StagingVolume): boolean {
   return state === "swapping" && hasNew;
 }
 
-/** The labels of the volume, without those of copies. */
+/** The volume's labels, without the bookkeeping labels `COPY_LABEL` and `STAGE_LABEL`. */
 export function ownLabelsOf(volume: EngineVolume): Labels {
   const labels = [...volume.labels];
   return Object.fromEntries(labels.filter(([key]) => key !== COPY_LABEL && key !== STAGE_LABEL));

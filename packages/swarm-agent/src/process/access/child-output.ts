@@ -41,7 +41,7 @@ export function readChildOutput(
         : undefined;
       silences = (await change.promise) === "silence" ? silences + 1 : 0;
       timer?.cancel();
-      // Two waits, because after a pause of the agent a timer fires before waiting output is seen.
+      // Wait twice: after an event-loop stall, the timer fires before pending output is read.
       if (silences === 2) for (const { readable } of streams) readable.destroy();
     }
   }

@@ -46,7 +46,7 @@ export async function killExecs(files: TaskFiles): Promise<void> {
   await rm(files.execs, { recursive: true, force: true, maxRetries: 5 }).catch(() => undefined);
 }
 
-/** Finds processes that left their group or outlived its leader, on Linux. Returns whether there were any. */
+/** Kills the processes that have this environment entry, including those that left their group or outlived its leader. Linux only. Returns whether there were any. */
 async function killMarked(variable: string): Promise<boolean> {
   let isFound = false;
   for (const name of await readdir("/proc").catch(() => [])) {

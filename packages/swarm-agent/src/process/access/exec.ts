@@ -28,7 +28,7 @@ export interface ExecContext {
   /** Resolves the task's command with changes to its spec. @throws TaskAccessError */
   readonly plan: (changes: Partial<ContainerSpec>) => Promise<LaunchSpec>;
   readonly assertRunning: () => Promise<void>;
-  /** Closes the streams of the command, and hangs up its terminal. Otherwise it continues. */
+  /** Aborting it closes the command's streams, and hangs up its terminal. A command without a terminal keeps running. */
   readonly signal: AbortSignal;
 }
 
@@ -81,7 +81,7 @@ export function connectStreams(
     output,
     resize: async (size) => {
       const name = await terminal;
-      // Another terminal can get the name afterwards.
+      // After the command exits, its terminal's device name may be reused by another.
       const isRunning = child.exitCode === null && child.signalCode === null;
       if (name !== "" && isRunning) await resizeTerminal(name, size);
     },
@@ -109,7 +109,7 @@ async function planExec(
     ...(dir === "" ? {} : { dir }),
   });
   const environment = { ...planned.environment };
-  // The plan replaced placeholders in these values.
+  // Restore the literal values: `plan` expands placeholders, but exec variables must not be expanded.
   for (const entry of env) {
     const at = entry.indexOf("=");
     if (at > 0) environment[entry.slice(0, at)] = entry.slice(at + 1);
@@ -153,7 +153,7 @@ function disconnectOnAbort(
   const release = onAbort(signal, () => {
     for (const stream of [...streams, child.stdio[TERMINAL_NAME_FD]]) stream?.destroy();
     child.unref();
-    // The end of `script` hangs up the terminal.
+    // Killing script(1), which owns the pseudo-terminal, hangs it up.
     if (hangsUp && tty && (stdin || stdout || stderr)) child.kill("SIGKILL");
   });
   const ends = [once(child, "close"), ...streams.map((stream) => finished(stream))];

@@ -18,7 +18,7 @@ export interface Pipe {
 
 /**
  * Creates pipes for stdin, stdout and stderr, where `wanted` says so. Only on Linux. Node would give a child sockets, and
- * with these it cannot open `/dev/stdin` or `/dev/stderr`, as many scripts do. For that, the pipes must belong to its user.
+ * with these it cannot open `/dev/stdin` or `/dev/stderr`, as many scripts do. Opening those paths also requires that the command's user owns the pipes.
  */
 export async function createPipes(
   wanted: readonly boolean[],

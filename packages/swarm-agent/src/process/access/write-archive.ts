@@ -37,7 +37,7 @@ export function writeArchive(
       }
     }
     const tar = await startTar(view, folder, ["-x", "-p", "--no-same-owner", "-f", "-"]);
-    // If `tar` stops to read, its own error says why.
+    // If `tar` stops reading, its own error says why.
     await pipeline(checked(), tar.stdin).catch(() => undefined);
     const failure = await tar.ended;
     const cause = refusal ?? failure;

@@ -127,7 +127,7 @@ export async function removeGroups(groups: readonly string[], clock: AgentClock)
   }
 }
 
-/** Also removes groups that the task created in its own. Returns false if there are still processes. */
+/** Removes a cgroup and its children. If processes remain, kills them and returns false, so that the caller retries. */
 async function removeGroup(group: string): Promise<boolean> {
   try {
     await rmdir(group);

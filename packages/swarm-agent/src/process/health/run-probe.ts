@@ -38,7 +38,7 @@ function runProbe(command: LaunchSpec, signal: AbortSignal): Promise<ProbeResult
       stdio: ["ignore", "pipe", "pipe"],
     });
     child.on("error", (error) => resolve({ isHealthy: false, output: textOf(error) }));
-    // The error follows. Without free file descriptors, the child has no streams.
+    // The spawn failed, and the `error` event follows. Without free file descriptors, the child has no streams.
     const { pid } = child;
     if (pid === undefined) return;
     let output = "";

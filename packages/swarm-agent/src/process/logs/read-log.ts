@@ -69,7 +69,7 @@ async function* followLog(
   try {
     while (!signal.aborted) {
       const isOver = ended();
-      // Before the read, so that a change during it is not missed.
+      // Re-arm the wake-up before reading, so that a change during the read is not missed.
       changed = withResolvers();
       const lines = await follower.next();
       for (const line of lines ?? []) {

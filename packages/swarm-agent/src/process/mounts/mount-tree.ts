@@ -147,7 +147,7 @@ export class MountTree {
     return mirror;
   }
 
-  /** The mode does not depend on the agent's umask. */
+  /** Creates a folder with exactly this mode, regardless of the agent's umask. */
   async #createFolder(path: string, mode: number): Promise<void> {
     await mkdir(this.fromAgent(path));
     await chmod(this.fromAgent(path), mode);

@@ -59,7 +59,7 @@ export async function fillPrivateFolder(
   }
 }
 
-/** Idempotent. */
+/** Deletes the folder with the task's secrets and configs. Idempotent. */
 export async function removePrivateFolder(files: TaskFiles): Promise<void> {
   for (const folder of [...inMemory(files), join(files.directory, "files")]) {
     if (await isOwnFolder(folder)) await rm(folder, { recursive: true, force: true });

@@ -3,7 +3,7 @@ import type { Task } from "@waggle/swarm-state";
 import { failAs } from "../../errors.ts";
 import { ignoreMissing, writeFileAtomically } from "../../system/files.ts";
 
-/** Environment variables cannot contain it. */
+/** Separates stored variables. A variable cannot contain a NUL byte. */
 const SEPARATOR = "\0";
 
 /**

@@ -44,7 +44,7 @@ export class BlockTracer {
 
   /** Advances to the next newer copy. Call it after the blocks of the delta were taken. */
   advance(files: readonly EarlierFile[]): void {
-    // Data files may exchange their numbers, so all leave before any arrives.
+    // Data files may swap numbers, so delete all old keys before adding any new one.
     const leaving = files.map((file) => ({ ...file, traces: this.#traces.get(file.file) ?? [] }));
     for (const { file } of files) this.#traces.delete(file);
     for (const { from, sharedBlocks, traces } of leaving)

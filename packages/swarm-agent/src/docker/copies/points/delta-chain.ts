@@ -31,7 +31,7 @@ export class DeltaChain {
 
   /** The path of the reverse delta that applies to this copy. */
   pathFrom({ id }: Pick<CopySummary, "id">): string {
-    // The id comes from another node.
+    // Hash the id, because it comes from another node and may not be a safe file name.
     return join(this.folder, hashOf(id).slice(0, 32));
   }
 

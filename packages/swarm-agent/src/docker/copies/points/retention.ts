@@ -18,7 +18,7 @@ type Point = Pick<CopySummary, "atMs" | "storeMs" | "name">;
 
 /**
  * The time of the next copy by the store's own clock, by which points age. That clock never goes back, and takes no large
- * step. So neither a wrong clock nor a long outage ends all points simultaneously.
+ * step. So neither a wrong clock nor a long outage expires all points simultaneously.
  */
 export function nextStoreMs(last: Point | undefined, atMs: number, keepMs: number): number {
   if (last?.atMs === undefined) return atMs;
