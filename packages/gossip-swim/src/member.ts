@@ -12,7 +12,7 @@ export interface Member {
   /** May change; only the name identifies a member. */
   readonly address: Address;
   /**
-   * Application bytes. Do not modify them. While a new large value is being fetched, this is the previous large value,
+   * Application bytes. Do not modify them. While a new large value is being fetched, this is the previous value,
    * or empty.
    */
   readonly meta: Uint8Array;

@@ -24,7 +24,7 @@ export function guardCallbacks(random: () => number, trace: RaftTracer | undefin
     }
   };
   return {
-    // With large numbers a member would never campaign; with NaN it would at every tick.
+    // Check the range: with large values a member would never campaign, and with NaN it would campaign at every tick.
     random: () => {
       const value = call("random", random);
       if (Number.isFinite(value) && value >= 0 && value < 1) return value;

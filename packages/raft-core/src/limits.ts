@@ -23,7 +23,7 @@ export const PRIORITY_MAX: number = 2 ** 31 - 1;
 export const READS_WAITING_MAX = 65_536;
 
 /**
- * Members of one group, learners included, because every acknowledgement counts the quorum. Beyond:
+ * Members of one group, learners included. Limited because the quorum is recomputed for every acknowledgement. Beyond:
  * `unsupported-change`.
  */
 export const MEMBERS_MAX = 128;

@@ -63,9 +63,7 @@ function traceStart({ options, confState, configuration, log, term, role }: Core
   options.trace?.({ type: "started", voters, term, commit, applied, lastIndex, lastTerm });
 }
 
-/**
- * Applies the membership changes that were applied after the snapshot: the snapshot has the members of its own time.
- */
+/** Replays the membership changes between the snapshot and the applied index, because the snapshot lists only the members as of its own index. */
 function replayAppliedChanges(state: CoreState, base: number): void {
   const from = (base + 1) as LogIndex;
   const entries =

@@ -87,10 +87,7 @@ export class ReadyGate {
     return ready;
   }
 
-  /**
-   * While a snapshot is being installed, no committed entries are returned: those from before and after it must not
-   * mix.
-   */
+  /** Whether committed entries can be returned for applying. False while a snapshot is being installed, so that entries from before and after it do not mix. */
   #mayApply(): boolean {
     return this.#state.supersededConfiguration === undefined && this.#state.log.hasNextCommitted;
   }

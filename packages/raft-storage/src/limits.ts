@@ -41,7 +41,7 @@ export const SNAPSHOT_CHUNK_BYTES = 262_144;
 export const MEMORY_BYTES_MAX_DEFAULT = 1_073_741_824;
 
 /**
- * Bytes of a snapshot between syncs, 8 MiB. Regular syncs prevent that syncs of the log wait behind one flush of
+ * Bytes of a snapshot between syncs, 8 MiB. Regular syncs keep log syncs from waiting behind one flush of
  * gigabytes.
  */
 export const SNAPSHOT_SYNC_BYTES = 8_388_608;
@@ -58,7 +58,7 @@ export const SNAPSHOTS_MAX_DEFAULT = 2;
 /** Maximum value of `snapshotsMax`, 64. More is refused with `invalid-argument`. */
 export const SNAPSHOTS_MAX_LIMIT = 64;
 
-/** Default for the maximum age of older snapshots, 7 days. Nobody goes back further. */
+/** Default for the maximum age of older snapshots, 7 days. Older ones are of little use for a rollback. */
 export const SNAPSHOT_AGE_MS_MAX_DEFAULT = 604_800_000;
 
 /**

@@ -50,7 +50,7 @@ export interface RaftStore {
     options: { readonly truncateLog: boolean },
   ): Promise<void>;
   /**
-   * Starts to receive a snapshot from another member, directly to its final place. Or continues the one with the same
+   * Starts to receive a snapshot from another member, streaming it into the store, or resumes the one with the same
    * identity, from {@link SnapshotStage.byteLength}. The snapshot has no effect before {@link
    * RaftStore.installSnapshot}. Only one can be incomplete at a time: a new identity discards the earlier one.
    * Incomplete snapshots are lost when the store is closed.
@@ -75,7 +75,7 @@ export interface RaftStore {
   /**
    * Atomically replaces up to 1 MiB of metadata that is stored and deleted with the log; durable when it
    * resolves. Appends need not wait for it. `@waggle/raft` keeps the identities of the group and its
-   * members here. A store without both methods cannot be told from that of another group.
+   * members here. Unless a store implements both metadata methods, a member cannot detect that it belongs to another group.
    * @throws RaftStoreError `disk-full`, `too-large`, `invalid-argument`, `failed`, `closed`.
    */
   writeMetadata?(data: Uint8Array): Promise<void>;

@@ -10,7 +10,7 @@ export interface Clock {
   setTimer(delayMs: number, run: () => void): () => void;
   /**
    * Runs `run` once, after the process has handled all input that has already arrived. This allows larger batches.
-   * Default: at the end of the current event-loop iteration.
+   * If a clock omits it, the node uses a microtask.
    */
   soon?(run: () => void): void;
 }

@@ -20,7 +20,7 @@ import { registerGauges } from "./telemetry/gauges.ts";
 /**
  * Starts a member: restores the state machine from the snapshot, replays committed entries, and joins the group.
  * @throws RaftNodeError `invalid-argument`, `log-lost`, `wrong-store`, `state-machine`, `storage`; RaftOptionsError if
- * the stored data is inconsistent; store errors and of the transport's `listen`. In each case, the store is closed.
+ * the stored data is inconsistent; any error from the store or the transport's `listen`. In each case, the store is closed.
  */
 export function createRaftNode<R>(options: RaftNodeOptions<R>): Promise<RaftNode<R>>;
 export function createRaftNode(options: RaftNodeOptions): Promise<RaftNode>;
@@ -44,7 +44,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const core = createRaftCore({
       id: resolved.id,
       initial,
-      // The core validates the results. Substituting a constant could make every election a split vote.
+      // Unguarded on purpose: the core validates the results itself, and the guard's constant fallback could make every election a split vote.
       random: options.core?.random ?? Math.random,
       electionTicks: resolved.electionTicks,
       heartbeatTicks: resolved.heartbeatTicks,

@@ -43,7 +43,7 @@ export type RaftNodeEvent =
   | { readonly type: "disk-stalled"; readonly waitingMs: number; readonly pendingBytes: number }
   /** The disk completed the pending writes. */
   | { readonly type: "disk-recovered"; readonly stalledMs: number }
-  /** The state hashes of members differ. Every member reports it, and again if the names change. */
+  /** The state hashes of members differ. Every member reports it, and again if the set of differing members changes. */
   | ({ readonly type: "state-differs" } & StateDifference)
   /** The state divergence is resolved: the affected members agree again, or were removed. */
   | { readonly type: "state-agrees" }
@@ -55,7 +55,7 @@ export type RaftNodeEvent =
   | { readonly type: "removed"; readonly index: LogIndex }
   /**
    * The store or the state machine failed, and the node stopped. If `error` has the code `log-lost`, the store has lost
-   * acknowledged entries, and the member must be replaced. With `wrong-store`, it is of another group.
+   * acknowledged entries, and the member must be replaced. With `wrong-store`, the store belongs to another group.
    */
   | { readonly type: "failed"; readonly error: unknown };
 

@@ -79,7 +79,7 @@ export const SNAPSHOT_REFUSED_RETRY_MS = 5_000;
 export const SNAPSHOT_STALL_MS = 30_000;
 
 /**
- * Minimum bytes that count as progress in that time, 64 KiB. So a peer cannot keep a transfer open by sending single
+ * Minimum bytes that count as progress within `SNAPSHOT_STALL_MS`, 64 KiB. So a peer cannot keep a transfer open by sending single
  * bytes.
  */
 export const SNAPSHOT_PROGRESS_BYTES = 65_536;
@@ -187,7 +187,7 @@ export const UNANSWERED_ENTRIES_MAX = 65_536;
 /** Members in an address book. A further one replaces the address that was set longest ago. */
 export const ADDRESSES_MAX = 1_024;
 
-/** Milliseconds for which a leader waits for further entries, before it sends a new commit index without any. */
+/** Milliseconds for which a leader waits for further entries, before it announces a new commit index in an empty append. */
 export const COMMIT_NOTICE_DELAY_MS = 2;
 
 /** Milliseconds for which proposals or reads wait for the batch before them, at most. */

@@ -130,8 +130,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    */
   waitForLeader(options?: ReadOptions): Promise<NodeId>;
   /**
-   * Calls `work` each time this node has become the leader and has applied all entries of earlier terms; also if that is
-   * so now. A call starts only when the previous one has ended. Resolves when the node begins to stop or `options.signal`
+   * Calls `work` each time this node has become the leader and has applied all entries of earlier terms; immediately if that is already the case. A call starts only when the previous one has ended. Resolves when the node begins to stop or `options.signal`
    * aborts, and the work has ended.
    *
    * Errors of the work after its signal aborted are ignored. After `transfer-in-progress`, it is called again if the

@@ -97,7 +97,7 @@ export interface RecoveryReport {
 
 /**
  * Creates the store of a new group with one member from the log of a group that has lost its majority. Applies all entries,
- * also those that are not known to be committed: the lost members may have committed them. Commands that only the lost
+ * including those that are not known to be committed: the lost members may have committed them. Commands that only the lost
  * members had are gone. Start the new member with the survivor's old id in `formerIds`.
  * @throws RaftNodeError `invalid-argument`, `state-machine`; errors of the stores and of `amend`. The old log is unchanged;
  * delete the new one before you try again.

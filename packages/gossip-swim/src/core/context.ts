@@ -39,7 +39,7 @@ export class Context {
   nowMs = 0;
   /** Packets, parts of packets, and parts of states that could not be decoded. */
   malformed = 0;
-  /** Whether the last round-robin probe target has the same membership view. Each state exchange resets it. */
+  /** Whether the last round-robin probe target has the same membership view. If so, the next periodic state exchange is skipped. Each sync round resets it. */
   isViewShared = false;
   #effects: Effect[] = [];
 

@@ -9,7 +9,7 @@ const LATE_TIMER_MAX = 1.5;
 /** Pressure added by refutations, at most once per probe interval. */
 const REFUTATION = 1 / 3;
 
-/** The `extensions` of a member that was stalled or suspected while it was slowed down. */
+/** The `extensions` value with which a member announces that it is CPU-starved. It does so after a stall or a suspicion during a slowdown. */
 export const SLOW = 2;
 
 /** Detects CPU starvation: on this node from late timers, and on other nodes from refuted suspicions. Both raise a pressure score that decays over time. */

@@ -208,7 +208,7 @@ class Swim implements SwimCore {
     this.#enter(nowMs);
     if (this.#ctx.hasLeft) return;
     this.#self.update(changes);
-    // The next round would start half an interval later, on average.
+    // Gossip now instead of waiting for the next round, which is half an interval away on average.
     if (this.#isStarted) this.#gossip.sendRound();
   }
 

@@ -14,7 +14,7 @@ export function checkedClock(clock: ClockPort): ClockPort {
     setTimer: (delayMs, run) => {
       let fire = firedAtOnce;
       const cancel = clock.setTimer(delayMs, () => fire());
-      // A timer that cannot be cancelled must do nothing.
+      // If the clock returned no cancel function, disarm the timer before throwing.
       fire = typeof cancel === "function" ? run : () => undefined;
       requireType(cancel, "the result of clock.setTimer", "function");
       return cancel;
@@ -33,7 +33,7 @@ export function checkStream(stream: StreamConnection): StreamConnection {
   throw invalidValueError("stream.frames must be an async iterable", stream.frames);
 }
 
-/** Distinguishes a faulty port implementation from a network failure, which the protocol expects. */
+/** Distinguishes a bug in the application's `DatagramPort` or `StreamPort` from a network failure, which the protocol expects. */
 export function isPortMisuse(error: unknown): boolean {
   if (error instanceof SwimError) return error.code === "invalid-argument";
   return [TypeError, RangeError, ReferenceError].some((type) => error instanceof type);

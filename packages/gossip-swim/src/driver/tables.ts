@@ -250,7 +250,7 @@ class MemberTables implements Tables {
       // After `leave`, the member still receives gossip but does not forward it.
       if (this.#member.status() !== "running") continue;
       if (entry.owner === this.#member.name) this.#correct(entry);
-      // Most members know an old deletion, and some may have just forgotten it.
+      // Do not rebroadcast old tombstones: most members know them, and some may have just expired them.
       else if (ageMs < this.#retentionMs / 2) this.#broadcast(entry);
     }
   }
@@ -316,7 +316,7 @@ class MemberTables implements Tables {
       if (this.#isGone(owner, nowMs)) gone.add(owner);
     }
     this.#store.forget(nowMs - this.#retentionMs, (owner) => gone.has(owner));
-    // Until then, other members may still send back entries that were forgotten here.
+    // Remember a missing owner for twice the retention time, because other members may still send back its expired entries.
     for (const [owner, sinceMs] of this.#missingSinceMs)
       if (nowMs - sinceMs > 2 * this.#retentionMs) this.#missingSinceMs.delete(owner);
   }

@@ -98,7 +98,7 @@ class Sockets implements SwimSockets {
     this.#parts.packets.send(to, bytes);
   }
 
-  /** A failed attempt leaves nothing open. */
+  /** Opens a stream. A failed attempt leaves nothing open. */
   async dial(
     to: Address,
     { signal }: { readonly signal?: AbortSignal } = {},

@@ -121,7 +121,7 @@ function toRingKey(input: KeyInput): RingKey {
   return { secret: createSecretKey(bytes), algorithm };
 }
 
-/** Ignores line ends, because keys are often read from files. */
+/** Decodes a base64 key. Ignores line breaks, because keys are often read from files. */
 function fromBase64(text: string): Uint8Array {
   const letters = text.replace(/[\r\n]/g, "");
   if (letters.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(letters)) {

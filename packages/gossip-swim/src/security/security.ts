@@ -46,7 +46,7 @@ export interface Security {
  * @throws SecurityError `invalid-argument`
  */
 export function createSecurity(options: SecurityOptions = {}): Security {
-  // Anything else has no primary key, and messages would leave in the clear.
+  // Reject anything but a real key ring: without a primary key, messages would be sent unencrypted.
   if (options.keyRing !== undefined && !hasPrimaryKey(options.keyRing)) {
     throw new SecurityError("invalid-argument", "keyRing must be the result of createKeyRing");
   }

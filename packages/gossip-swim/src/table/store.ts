@@ -6,7 +6,7 @@ import { tableEntriesMax, tableTimeLeadMax } from "../limits.ts";
 /** Number of digest buckets. Keys are assigned to them by their hash. */
 export const TABLE_BUCKETS = 256;
 
-/** Called for each entry that replaces another one. */
+/** Called for each stored entry, whether it is new or replaces another one. */
 export type OnStored = (entry: TableEntry) => void;
 
 /**
@@ -76,7 +76,7 @@ export class TableStore {
   // Adds an entry to the digest or removes it. Tombstones are excluded, because nodes expire them at different times.
   #toggleDigest(place: string, { time, owner, value }: TableEntry): void {
     if (value === undefined) return;
-    // Includes the value, because an owner that lost its memory may write another value at the same time.
+    // Includes the value, because a restarted owner may write a different value with the same Lamport time.
     const content = hashOfText(`${place} ${owner}`) ^ hashOfBytes(value);
     this.digest.toggle(hashOfText(place), mix32(content + Math.imul(time, 0x9e3779b1)));
   }

@@ -59,7 +59,7 @@ test("lan: a node frozen for two seconds is not declared dead, and declares nobo
           deaths.push(`c suspects ${event.member.name}`);
       },
     });
-    // The worst case: it is probed at once when it freezes.
+    // The worst case: it is probed immediately when it freezes.
     cluster.pause("c", 2000);
     for (const at of five) if (at !== "c") cluster.probeNow(at, "c");
     cluster.scheduler.runUntil(cluster.scheduler.now() + 8000);

@@ -38,7 +38,7 @@ export function encodeConfChangeV1(
 
 /**
  * The inverse of {@link encodeConfChangeV1}. Absent fields are 0 or empty. The context is a view of `bytes`.
- * @throws CodecError for anything else.
+ * @throws CodecError for malformed input.
  */
 export function decodeConfChangeV1(
   bytes: Uint8Array,

@@ -50,9 +50,8 @@ function singleSize(node: NodeId, ids: WideIds | undefined): number {
 }
 
 /**
- * The inverse of {@link encodeConfChange}. No bytes mean "leave the joint configuration". The context is a view of
- * `bytes`.
- * @throws CodecError for anything else.
+ * Decodes the output of {@link encodeConfChange}. Empty input means "leave the joint configuration". The context is a view of `bytes`.
+ * @throws CodecError for malformed input.
  */
 export function decodeConfChange(bytes: Uint8Array, { ids }: WireFormat = STANDARD): ConfChange {
   const reader = new WireReader(bytes);

@@ -66,8 +66,7 @@ export function confStateDraft(): ConfStateDraft {
 }
 
 /**
- * The inverse of {@link encodeConfState}. Lists keep their order and may be packed. @throws CodecError for anything
- * else.
+ * The inverse of {@link encodeConfState}. Lists keep their order and may be packed. @throws CodecError for malformed input.
  */
 export function decodeConfState(bytes: Uint8Array, { ids }: WireFormat = STANDARD): ConfState {
   const state = confStateDraft();

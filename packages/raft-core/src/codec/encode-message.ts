@@ -171,7 +171,7 @@ function draftsSize(drafts: readonly EntryDraft[]): number {
   return size;
 }
 
-/** Writes the kind and data of such entries; returns the offset after them. */
+/** Writes the kind and data of entry drafts; returns the offset after them. */
 function writeDrafts(target: Uint8Array, offset: number, drafts: readonly EntryDraft[]): number {
   let at = offset;
   for (const draft of drafts) {

@@ -3,7 +3,7 @@ import { encodeMessageInto, encodedMessageSize } from "./encode-message.ts";
 import { STANDARD, type WireFormat } from "./format.ts";
 import { ENCODER_BLOCK_BYTES } from "./limits.ts";
 
-/** Encodes many small messages faster: allocating a buffer takes longer than filling it. @sealed */
+/** An encoder that packs small messages into shared buffers, because allocating a buffer takes longer than filling it. @sealed */
 export interface MessageEncoder {
   /**
    * Encodes a message as raftpb into bytes that are never written again. Small messages share a block of

@@ -69,7 +69,7 @@ export function encodeEntry(entry: Entry, { profile }: WireFormat = STANDARD): U
 
 /**
  * The inverse of {@link encodeEntry}. Absent fields are 0 or empty. The data are a view of `bytes`.
- * @throws CodecError for anything else.
+ * @throws CodecError for malformed input.
  */
 export function decodeEntry(bytes: Uint8Array): Entry {
   return readEntry(new WireReader(bytes), bytes.byteLength);

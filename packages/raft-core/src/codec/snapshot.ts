@@ -88,7 +88,7 @@ export function snapshotDraft(): SnapshotDraft {
 }
 
 /**
- * The inverse of {@link encodeSnapshotMetadata}. Absent fields are 0 or empty. @throws CodecError for anything else.
+ * The inverse of {@link encodeSnapshotMetadata}. Absent fields are 0 or empty. @throws CodecError for malformed input.
  */
 export function decodeSnapshotMetadata(
   bytes: Uint8Array,
@@ -101,7 +101,7 @@ export function decodeSnapshotMetadata(
 
 /**
  * The inverse of {@link encodeSnapshot}. Absent fields are 0 or empty. The data are a view of `bytes`.
- * @throws CodecError for anything else.
+ * @throws CodecError for malformed input.
  */
 export function decodeSnapshot(bytes: Uint8Array, { ids }: WireFormat = STANDARD): Snapshot {
   const draft = snapshotDraft();

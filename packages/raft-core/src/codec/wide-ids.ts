@@ -10,9 +10,9 @@ const PAYLOAD = 0x80n;
  * each other's inverse and always return the same result for the same id. Never called with 0 (no node).
  */
 export interface WideIds {
-  /** From 1 to 2^64 - 1. */
+  /** Returns the wire id of a node, from 1 to 2^64 - 1. */
   toWire(id: NodeId): bigint;
-  /** Undefined for an unknown id: decoding then fails with CodecError `unknown-value`. */
+  /** Returns the node id for a wire id, or undefined for an unknown id: decoding then fails with CodecError `unknown-value`. */
   fromWire(wire: bigint): NodeId | undefined;
 }
 

@@ -10,7 +10,7 @@ export function reportUnreachable(state: CoreState, id: NodeId): void {
     state.options.trace?.({ type: "unknown-peer", from: id });
     return;
   }
-  // Appends that were sent ahead are probably lost: probe for the end of the peer's log.
+  // Pipelined appends are probably lost: probe for the end of the peer's log.
   if (peer.state === "replicate") peer.becomeProbe();
   state.options.trace?.({ type: "peer-unreachable", peer: peerStatus(state, id, peer) });
 }

@@ -53,7 +53,7 @@ function leaveWaitingState(
       peer.becomeReplicate();
       return;
     case "snapshot":
-      // Any snapshot that reaches this log is enough, not only the last one sent.
+      // Resume once the peer's log connects to the leader's, whichever snapshot brought it there.
       if (peer.match + 1 < state.log.firstIndex) return;
       state.options.trace?.({ type: "peer-recovered", peer: peerStatus(state, from, peer) });
       peer.becomeProbe();

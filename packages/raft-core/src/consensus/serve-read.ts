@@ -43,8 +43,7 @@ function admit(state: CoreState, request: ReadRequest): boolean {
 }
 
 /**
- * True while the leader holds a lease: a quorum answered since the last quorum check, so it elects no other leader for
- * that long. There is no lease during a transfer, because its election ignores leases. Without a lease, a round of
+ * True while the leader holds a lease: a quorum answered since the last quorum check, and its members elect no other leader within an election timeout. There is no lease during a transfer, because its election ignores leases. Without a lease, a round of
  * heartbeats confirms the read.
  */
 function holdsLease(state: CoreState): boolean {

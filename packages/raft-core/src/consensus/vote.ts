@@ -39,11 +39,7 @@ function whyRefused(state: CoreState, message: VoteMessage): VoteRefusal | undef
   return isOutranked(state, message) ? "priority" : undefined;
 }
 
-/**
- * True when this node should lead instead of the candidate: both logs are equal, this node has the higher priority, and
- * it may campaign itself. A leader is still always found: in a live quorum, no member refuses for this reason the one
- * with the longest log and, among equals, the highest priority. Refusing a vote is always safe.
- */
+/** True when this node should lead instead of the candidate: both logs are equal, this node has the higher priority, and it may campaign itself. Refusing a vote is always safe. It cannot block elections either: in any live quorum, the member with the most up-to-date log and, among equals, the highest priority is never outranked. */
 function isOutranked(state: CoreState, message: VoteMessage): boolean {
   if (message.transfer || message.priority >= state.priority) return false;
   const { lastIndex, lastTerm } = state.log;

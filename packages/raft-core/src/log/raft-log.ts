@@ -31,7 +31,7 @@ export interface LogSettings {
   readonly trace?: RaftTracer | undefined;
 }
 
-/** How many entries one page may hold. */
+/** The byte limit of one page, and how entries are measured against it. */
 interface SizeLimit {
   readonly sizeOf: (entry: Entry) => number;
   readonly bytesMax: number;
@@ -179,7 +179,7 @@ export class RaftLog {
     this.#applyingPaused = this.#applyingBytes >= this.#applyingBytesMax || to < this.#appliable;
   }
 
-  /** True when a committed membership change is not applied yet. */
+  /** True when a committed membership change is not applied yet, or a snapshot, which may contain one, is being installed. */
   hasUnappliedChange(): boolean {
     if (this.unstable.snapshot !== undefined) return true;
     const start = this.#applied - this.#base;

@@ -40,7 +40,7 @@ export class Asynchronous {
     this.state = opened.state;
   }
 
-  /** A message to this node; what the fields leave out is 0, empty, or the present term. */
+  /** A message to this node; what the fields leave out is 0, empty, or the current term. */
   from(id: number, type: Message["type"], fields: object = {}): this {
     const defaults = { index: 0, logTerm: 0, commit: 0, entries: [], reject: false };
     const more = { rejectHint: 0, context: NONE, transfer: false, priority: 0 };

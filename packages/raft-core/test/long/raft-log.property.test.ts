@@ -191,7 +191,7 @@ const STEPS = {
     naive.anchor = { index: through, term: naive.termAt(through)! };
     naive.marked = naive.marked.filter(({ entry }) => entry.index > through);
   },
-  /** A snapshot takes the place of everything; what was handed out before goes on being applied. */
+  /** A snapshot takes the place of everything; what was handed out before continues being applied. */
   restore(pair: Pair, { a, size }: Step): void {
     const { log, naive } = pair;
     if (size % 4 > 0) return;

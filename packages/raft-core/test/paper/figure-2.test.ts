@@ -66,7 +66,7 @@ describe("Figure 2, AppendEntries RPC, receiver", () => {
       initial: stored([1, 1, 2, 2], { term: 3 }),
       checkQuorum: true,
     });
-    // The answer carries the present term, by which the old leader steps down.
+    // The answer carries the current term, by which the old leader steps down.
     const answer = append(single, { term: 2, index: 4, logTerm: 2, entries: [entry(5, 2)] });
     expect(answer).toMatchObject({ type: "append-response", term: 3, index: 0 });
     expect(single.core.status().lastIndex).toBe(4);

@@ -32,7 +32,7 @@ export class Single {
     });
   }
 
-  /** A message to this core; what the fields leave out is 0, empty, or the present term. */
+  /** A message to this core; what the fields leave out is 0, empty, or the current term. */
   from(id: number, type: Message["type"], fields: object = {}): this {
     const defaults = {
       index: 0,

@@ -178,7 +178,7 @@ describe("4.2.3 of the thesis: disruptive members", () => {
     { preVote: true, checkQuorum: false },
   ])("with $preVote pre-vote and $checkQuorum lease the leader stays", (options) => {
     const group = removed(options);
-    // The others go on meanwhile, so that the log of node 3 is behind.
+    // The others continue meanwhile, so that the log of node 3 is behind.
     group.core(1).propose([bytes("x")]);
     group.tick(3);
     group.core(3).campaign();

@@ -47,7 +47,7 @@ describe("a deposed leader", () => {
     const careful = { term: 1, preVote: true, checkQuorum: true };
     const group = drawn({ 1: [1], 8: [1], 9: [1] }, careful).cut(9);
     expect(group.elect(1).status().role).toBe("leader");
-    // It goes on to be heard, and hears nobody.
+    // It can still be heard, and hears nobody.
     group.drop = ({ from, to }) => from === 8 || to === 9;
     group.tick(20);
     expect(group.leaders).toEqual([]);

@@ -14,7 +14,7 @@ interface Content {
   readonly entries: readonly Entry[];
 }
 
-/** What is written at once: the snapshot first, then entries, the hard state last. */
+/** What is written together: the snapshot first, then entries, the hard state last. */
 export type Write = Pick<Ready, "hardState" | "snapshot" | "entries" | "mustSync">;
 
 /** A store as drivers have it: writes in order, a sync only when asked for, and a crash may take what was not synced. */

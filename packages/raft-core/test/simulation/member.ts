@@ -141,7 +141,7 @@ export class Member {
     count(coverage, `crash: ${outcome}`);
   }
 
-  /** The process stands still, its clock too, and then goes on with all that came meanwhile. */
+  /** The process is stalled, its clock too, and then continues with all that came meanwhile. */
   pause(forMs: number): void {
     if (this.#core === undefined || this.#process.isPaused) return;
     count(this.#world.coverage, "pause");

@@ -279,7 +279,7 @@ function contested(base: Profile, random: Random): Profile {
 }
 
 /**
- * Leaders that are cut off with a few followers, or that still hear but are not heard, go on leading and are asked for
+ * Leaders that are cut off with a few followers, or that still hear but are not heard, continue leading and are asked for
  * reads, while the others have a new one; answers from before come late.
  */
 function staleLeaders(base: Profile, random: Random): Profile {

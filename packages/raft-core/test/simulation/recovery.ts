@@ -105,7 +105,7 @@ export class Recovery {
     }
   }
 
-  /** What is not at rest; undefined when everything is. */
+  /** What is not idle; undefined when everything is. */
   #restless(): string | undefined {
     const [leader, second] = this.#group.leaders();
     if (leader === undefined || second !== undefined) return "not one leader";

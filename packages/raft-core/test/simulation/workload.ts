@@ -137,7 +137,7 @@ export class Workload {
 }
 
 /**
- * True when the voters that stay are a majority of the present ones. Else a group can be stuck: those who go know of it
+ * True when the voters that stay are a majority of the current ones. Else a group can be stuck: those who go know of it
  * and cannot lead any more, but have the longer logs and give no vote to those who stay and do not know of it yet.
  */
 function keepsMajority({ voters, votersOutgoing }: ConfState, { changes }: ConfChange): boolean {

@@ -26,8 +26,7 @@ export class CommitQueue {
   #failure: RaftStoreError | undefined;
 
   /**
-   * `commit` returns undefined if it completed synchronously; if it throws, the group is rejected. `turn` waits for
-   * further appends that can share the next sync. It also lets a leader's messages leave before a blocking write,
+   * `commit` returns undefined if it completed synchronously; if it throws, the group is rejected. The second argument yields to the event loop, so that further appends can share the next sync. It also lets a leader's messages leave before a blocking write,
    * so that the disks of all members work at the same time.
    */
   constructor(

@@ -50,7 +50,7 @@ export interface FileStoreOptions {
   /** Whether appends use synchronous or thread-pool I/O. Default `auto`, which balances speed against a responsive event loop. */
   readonly diskCalls?: DiskCalls;
   /**
-   * Milliseconds without an append until the end of the log is marked as synced. 0 disables it, for tests that must not
+   * Milliseconds without an append until the end of the log is marked as synced. 0 disables the mark, for tests that must not
    * depend on time. Default {@link IDLE_MARK_MS_DEFAULT}.
    */
   readonly idleMarkMs?: number;

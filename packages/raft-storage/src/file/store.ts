@@ -264,7 +264,7 @@ export class FileStore implements FileRaftStore {
     }
   }
 
-  // Completes the batches of a group commit. A new term or vote first waits until the witness file is durable: these are rare, and no leader can detect their loss.
+  // Completes the batches of a group commit. A new term or vote first waits until the witness file is durable: such changes are rare, and unlike lost entries, a lost vote cannot be detected by the leader.
   #committed(accepted: readonly QueuedBatch[]): Promise<void> | undefined {
     const witness = this.#witness;
     if (witness !== undefined && accepted.some(({ batch }) => this.#changesVote(batch))) {

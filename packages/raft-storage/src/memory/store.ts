@@ -60,7 +60,7 @@ class MemoryStore implements RaftStore {
     this.#entryBytes = bytesOf(this.#entries);
     this.#snapshotData = options.initialSnapshot ?? new Uint8Array(0);
     this.#bounds = { snapshot, last: this.#entries.at(-1)?.index ?? snapshot?.index ?? 0 };
-    // A caller that carries a log from one store to the next would lose its metadata.
+    // `initial` carries a log over from another store, but not its metadata. Omit the metadata methods, so that the metadata does not appear to be lost.
     if (options.initial !== undefined) return;
     let metadata: Uint8Array | undefined;
     this.readMetadata = () => this.#enqueue(() => Promise.resolve(metadata?.slice()));

@@ -22,7 +22,7 @@ export interface ComplianceCase {
   run(subject: StoreUnderTest): Promise<void>;
 }
 
-/** Creates an entry whose data contains its index and term. */
+/** Creates an entry whose data is derived from its index and term. */
 export function entryAt(index: number, entryTerm = 1, bytes = 16): Entry {
   const data = new Uint8Array(bytes).fill((index * 7 + entryTerm) % 251);
   return { kind: "normal", term: term(entryTerm), index: logIndex(index), data };
@@ -33,7 +33,7 @@ export function entriesOf(from: number, to: number, entryTerm = 1): readonly Ent
   return Array.from({ length: to - from + 1 }, (_, at) => entryAt(from + at, entryTerm));
 }
 
-/** Creates the metadata of a snapshot in a group of three. */
+/** Creates the metadata of a snapshot in a group of three voters and one learner. */
 export function metadataAt(index: number, snapshotTerm = 1): SnapshotMetadata {
   return {
     index: logIndex(index),

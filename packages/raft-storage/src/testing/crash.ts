@@ -186,7 +186,7 @@ async function diskFullOnce(subject: CrashSubject): Promise<void> {
   for (let point = 1; await fullAt(subject, point); point += 1);
 }
 
-/** Returns false if there are fewer operations that need space. */
+/** Fails write or create number `point` with ENOSPC and checks the store. Returns false if the steps need fewer such operations. */
 async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
   const steps = fixedSteps.slice(0, AT_ONCE);
   const waiting = [...steps];

@@ -20,7 +20,7 @@ export async function readBackup(
   }
   try {
     const header = await decoder.header();
-    // An error of the backup replaces the one that it caused in `use`.
+    // If reading the backup failed, throw that error instead of the follow-up error from `use`.
     await use({ ...header, chunks, close: () => Promise.resolve() }).finally(() => last);
     while ((await next()) !== undefined);
     return header.metadata;

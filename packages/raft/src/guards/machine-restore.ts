@@ -50,7 +50,7 @@ export class RestoreStream implements AsyncIterableIterator<Uint8Array> {
     return Promise.resolve(END);
   }
 
-  /** Reads the rest, because a checksum comes last. Also throws an error that was swallowed. */
+  /** Drains the stream, because the store verifies the checksum only at the end. Rethrows a read error even if `restore` swallowed it. */
   async finish(): Promise<void> {
     this.#drained = this.#drain();
     await this.#drained;

@@ -22,7 +22,7 @@ export function loadInitialState(store: RaftStore, name: string): StoredState {
   );
 }
 
-/** Opens the newest snapshot, which must include `index`, for the time of `use`. @throws RaftNodeError `storage`. */
+/** Opens the newest snapshot, which must include `index`, and closes it when `use` settles. @throws RaftNodeError `storage`. */
 export async function withSnapshot<T>(
   store: Pick<RaftStore, "openSnapshot">,
   index: number,
@@ -57,7 +57,7 @@ async function* wholeChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> 
 
 /**
  * Saves a snapshot and reads it back. Resolves to its size; only then may the log be deleted.
- * @throws RaftNodeError `storage`; store errors and of `chunks`.
+ * @throws RaftNodeError `storage`; any error from the store or from `chunks`.
  */
 export async function saveAndVerifySnapshot(
   store: Pick<RaftStore, "saveSnapshot" | "openSnapshot">,

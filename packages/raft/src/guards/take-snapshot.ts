@@ -15,8 +15,7 @@ export type StoreSnapshotOptions = Pick<
 >;
 
 /**
- * Stores the state that the machine has during this call, and resolves to its size. A store starts from its newest
- * snapshot, even if it still has the log. So all checks of the machine come before the store sees the end of the chunks.
+ * Saves a snapshot of the state machine's current state, and resolves to its size in bytes. A restart always uses the newest snapshot, even if the log still exists, so a bad snapshot must never be stored. All checks therefore run before the chunk stream ends.
  * @throws RaftNodeError `state-machine`, `storage`; store errors.
  */
 export async function storeSnapshot(

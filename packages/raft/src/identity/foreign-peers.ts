@@ -51,13 +51,13 @@ export class ForeignPeers {
     this.#leaderlessTicks = hasLeader ? 0 : this.#leaderlessTicks + 1;
   }
 
-  /** Whether this member is running in place of a member of the other group. Only a report from a leader or a quorum counts, so that a stale data directory cannot stop a working group. */
+  /** Whether this member was started with the wrong data directory: the reporting peer's group is the real one, and this member's store does not belong to it. Normally this takes a report from that group's leader or from a quorum, so that one peer with a stale directory cannot stop a working group. */
   isMisplaced({ isLeader, record }: PeerReport): boolean {
     const { confState, options } = this.#ports;
     const { id, electionTicks } = options;
     const isExpected = id in record.marks && !(id in record.removed);
     if (hasQuorum(confState, (voter) => voter === id)) {
-      // A wiped sole founder is serving an empty state, so there is no time to wait for a leader.
+      // A sole founder whose directory was wiped bootstraps a new group and serves an empty state. Stop it on any peer's report, without waiting for the old group to elect a leader.
       const wasSoleFounder = record.founders?.every((founder) => founder === id) ?? true;
       return isExpected && (isLeader || wasSoleFounder);
     }

@@ -27,7 +27,7 @@ export interface IdentityPorts extends ForeignPeersPorts {
 /**
  * Rejects peers from other Raft groups, and stops this member if it has lost a part of its log.
  *
- * Each connection begins with the sender's report, which has the high-water marks of all members.
+ * Each connection begins with the sender's report, which has the high-water marks of all members (the highest log position that each is known to have persisted).
  * So a member that is below its own mark learns it before it can answer a request for its vote.
  * Only the member itself compares, because a peer's view of it may always be out of date.
  */
@@ -89,7 +89,7 @@ export class Identity {
   receive(peer: NodeId, report: PeerReport): boolean {
     if (!this.admits(peer, report)) return false;
     const { record: theirs, isPersistent, term } = report;
-    // Such a peer stops when it gets this member's report.
+    // A peer that once stored the group id and now lacks it has lost its store. It stops when it receives this member's report.
     const lacksId = isPersistent && theirs.groupId === undefined;
     if (lacksId && this.record.marks[peer]?.hasGroupId === true) return false;
     this.foreignPeers.delete(peer);
@@ -144,7 +144,7 @@ export class Identity {
     if (!isEmpty && mark.hasGroupId && this.isPersistent && this.record.groupId === undefined) {
       this.#ports.fail(wrongStore(id, `its store has no group id, but ${known} one`));
     } else if (mark.index > lastIndex) {
-      // This keeps the member stopped even if its store has no metadata.
+      // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if the store cannot save metadata.
       const commit = logIndex(mark.index);
       this.#ports.writer.write(hardStateWrite(id, { term, vote, commit }), true);
       const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;

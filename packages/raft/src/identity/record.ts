@@ -4,7 +4,7 @@ import { FORMER_MEMBERS_MAX } from "../limits.ts";
 /** The highest position that a member has made durable. An intact store never falls below it. */
 export interface HighWaterMark {
   readonly term: number;
-  /** A committed entry. Later ones may still be overwritten. */
+  /** The index of a committed entry. Uncommitted entries do not count, because they may be overwritten. */
   readonly index: number;
   readonly hasGroupId: boolean;
 }
@@ -23,7 +23,7 @@ export interface GroupRecord {
   readonly proposal?: GroupIdProposal | undefined;
   /** `core.bootstrap.voters`, in ascending order. */
   readonly founders?: readonly NodeId[] | undefined;
-  /** High-water marks by member ID. */
+  /** The highest log position that each member is known to have persisted (its high-water mark), by member ID. */
   readonly marks: Readonly<Record<string, HighWaterMark>>;
   /** Removed members by ID, each with a log index at which it had been removed. */
   readonly removed: Readonly<Record<string, number>>;

@@ -57,7 +57,7 @@ export async function loadIdentity(
   }
   // This member's own mark is derived from the log, which `raft-log truncate` may have shortened on purpose.
   const { [id]: mark, ...marks } = record.marks;
-  // A new member may start from a copy of another member's store: it has nothing to forget.
+  // A new member may start from a copy of another member's store: it has cast no votes and acknowledged no entries that the copy could lack.
   const isNew =
     mark === undefined && !(id in record.removed) && !snapshot.confState.voters.includes(id);
   if (owner === undefined || owner === id || isNew) return { owner, record: { ...record, marks } };

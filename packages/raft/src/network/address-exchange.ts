@@ -41,7 +41,7 @@ export class AddressExchange {
     this.#ports = ports;
   }
 
-  /** Starts an exchange with each member in the book, or only with one. */
+  /** Starts an exchange with every member in the book, or just with `only`. */
   start(only?: NodeId): void {
     for (const [peer, address] of this.#book.entries()) {
       if (peer !== this.#book.id && peer === (only ?? peer)) this.#dial(peer, address);

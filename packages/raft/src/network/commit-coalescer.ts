@@ -9,7 +9,7 @@ export class CommitCoalescer {
   readonly #delayed = new Map<NodeId, Message>();
   #awaitedIndex = 0;
   #lastNoticeMs = -Infinity;
-  /** Whether the newest entries came long after the commit before them. */
+  /** Whether the newest entries followed an idle period: more than `COMMIT_NOTICE_DELAY_MS` after the last commit notice. */
   #hasPaused = false;
   #cancelTimer: (() => void) | undefined;
 

@@ -216,7 +216,7 @@ export class Inbound {
         const report = unwrapReport(all[0]);
         const wasAdmitted = caller.isAdmitted;
         this.#admit(caller, report);
-        // This node may never dial the peer, or may know another address for its id.
+        // Respond with this node's report on the same connection: this node may never dial the peer, or may have a different address for its id.
         if (caller.report !== undefined && !(wasAdmitted && caller.isAdmitted)) {
           await connection.send(this.#ports.reports.current);
         }
@@ -230,7 +230,7 @@ export class Inbound {
     }
   }
 
-  // Decides whether to accept a peer's messages. A rejected peer stays connected until it has received the response, and then disconnects.
+  // Decides whether to accept a peer's messages. A rejected peer stays connected until it has received this node's report, and then disconnects.
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
     const { reports } = this.#ports;
     caller.report = report ?? caller.report;

@@ -13,7 +13,7 @@ export type MemberCall = { readonly id: NodeId; readonly context: Uint8Array } &
 );
 
 /**
- * A connection of `raft-members/1` carries one call. Its end aborts the call. Frames after the hello frame:
+ * A connection of `raft-members/1` carries one call. Closing the connection aborts the call. Frames after the hello frame:
  *
  * ```
  * ready     u8 1                         to the dialer, which sends no request before it

@@ -69,7 +69,7 @@ export async function dialPeer(
   }
 }
 
-// Enforces the timeout even if the dial ignores its signal. Closes a connection that arrives too late.
+// Waits for a dial, and enforces the timeout even if the dial ignores its signal. Closes a connection that arrives too late.
 function dialUntil(dialing: Promise<PeerConnection>, signal: AbortSignal): Promise<PeerConnection> {
   dialing.then(
     (connection) => {

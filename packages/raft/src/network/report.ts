@@ -15,7 +15,7 @@ import { type Hello, malformed } from "./frames.ts";
 export interface PeerReport {
   readonly term: number;
   readonly isLeader: boolean;
-  /** Whether the sender's store keeps the record. */
+  /** Whether the sender's store supports metadata, and so persists `record`. */
   readonly isPersistent: boolean;
   readonly record: GroupRecord;
   /** The committed entry or snapshot from which the sender has its members. */

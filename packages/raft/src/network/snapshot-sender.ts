@@ -154,7 +154,7 @@ export class SnapshotSender {
       byteLength: reader.byteLength,
       doneBytes: offset,
     });
-    // Ends every transfer, whatever aborts its signal.
+    // The signal is aborted at the end of every transfer, so this records any unfinished one as failed.
     watch.signal.addEventListener("abort", () => record.end("failed"), { once: true });
     const verdict = nextAnswer(answers).then((again) => {
       if (again !== undefined) throw protocolError("the peer requested the data twice");

@@ -30,7 +30,7 @@ export class CatchUpRounds {
   #target = 0;
   #startedMs = 0;
   #match = -1;
-  /** Maximum number of bytes of a snapshot that were sent since then. */
+  /** The most snapshot bytes sent since `#match` last advanced. */
   #sentBytes = 0;
   #progressedMs = 0;
 
@@ -51,7 +51,7 @@ export class CatchUpRounds {
       this.#progressedMs = nowMs;
     }
     if (this.#round === 0) return this.#begin(progress);
-    // Entries that it already had, as in an idle group, do not show that it is alive.
+    // Also require a message from the learner during this round: in an idle group, its log can be complete although it is down.
     if (match < this.#target || heardMs <= this.#startedMs) {
       return nowMs - this.#progressedMs > CATCH_UP_STALL_MS ? "stalled" : "waiting";
     }

@@ -109,7 +109,7 @@ export class CommitHandler {
     }
     const last = committedEntries.at(-1);
     if (last === undefined) return;
-    // From its first entry on, this member has something to lose.
+    // This is the member's first committed entry. Report it immediately, so that peers can detect a later loss of its log.
     if (this.#queuedIndex <= EMPTY_STATE_INDEX) this.#replica.reports.push();
     this.#queuedIndex = last.index;
     if (committedEntries.some(({ kind }) => kind !== "normal")) this.#durableMembers.changed();

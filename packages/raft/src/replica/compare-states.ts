@@ -36,7 +36,7 @@ export function compareStates(
   return { agreedIndex, difference };
 }
 
-/** Whether both name the same members for the same reason. */
+/** Whether two state differences name the same members and agree on `hasMajority`. */
 export function isSameDifference(
   a: StateDifference | undefined,
   b: StateDifference | undefined,

@@ -3,7 +3,7 @@ import { isRaftError, NO_NODE, type RaftCore } from "@waggle/raft-core";
 import type { ResolvedOptions } from "../options.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
-/** Dependencies of the disk watch. */
+/** Dependencies of {@link DiskStallDetector}. */
 export interface DiskStallDetectorPorts {
   readonly options: Pick<ResolvedOptions, "clock" | "diskStallMs" | "logger">;
   readonly core: Pick<RaftCore, "status" | "transferLeadership">;
@@ -56,7 +56,7 @@ export class DiskStallDetector {
     this.#transferLeadership();
   }
 
-  // Does not wait for proposals in flight, because they wait for this disk.
+  // Starts a leadership transfer without waiting for proposals in flight, because they are blocked by the stalled disk.
   #transferLeadership(): void {
     const { core, options } = this.#ports;
     const { role, transferee } = core.status();

@@ -96,11 +96,11 @@ export class Inbox {
     if (asksForVote && this.#replica.core.status().lastIndex === 0) return;
     if (this.#replica.lease?.intercept(message) === true) return;
     this.step(message);
-    // Leaders send entries only to members.
+    // Leaders send appends only to members, so this node was a member as of the leader's commit index.
     if (message.type === "append") this.#replica.commits.removalDetector.joinedBy(message.commit);
   }
 
-  // Whether to drop a message because of the backlog. Responses to heartbeats and empty appends wait for the disk too.
+  // Whether to drop an append because of the write or apply backlog. The write limit also covers empty appends, because their responses queue behind disk writes.
   #exceedsBacklog(message: Message): boolean {
     if (message.type !== "append") return false;
     const { writer, applier, options } = this.#replica;

@@ -38,7 +38,7 @@ export class Lease {
   #asked: Round | undefined;
   #confirmed: Round | undefined;
   #roundCount = 0;
-  /** The election of a transfer ignores promises, and its request may arrive at any later time of the term. */
+  /** The last term in which this node requested a leadership transfer. There is no lease for the rest of that term: the transfer's election ignores the promise not to vote, and may start at any later time. */
   #transferTerm = 0;
 
   constructor(ports: LeasePorts) {
@@ -46,7 +46,7 @@ export class Lease {
     this.#ports = ports;
     // A member also refrains from campaigning for this long. Its first tick may come immediately after the heartbeat.
     this.#promiseMs = (electionTicks - 1) * tickMs;
-    // The previous process may have promised just before it ended.
+    // Assume a fresh promise not to vote: this member may have received a heartbeat just before it restarted.
     this.#promisedAtMs = clock.now();
   }
 

@@ -33,10 +33,7 @@ export async function runMemberCall(
   }
 }
 
-/**
- * Whether this leader should let the other of two voters make the change. That one would be left
- * without a quorum if it missed the commit of the leader's removal.
- */
+/** Whether the call removes the leader of a two-voter group, which should then transfer leadership first. Otherwise the remaining voter would have no quorum if it missed the commit of the removal. */
 export function needsHandover(replica: Replica, { type, id }: MemberCall): boolean {
   const isOwnRemoval = type === "remove" && id === replica.core.id;
   return isOwnRemoval && replica.confState.voters.length === 2 && hasSuccessor(replica);

@@ -79,7 +79,7 @@ export async function demoteMember(
       throw new RaftNodeError("unsupported-change", `node ${id} is not a member`);
     }
     checkQuorumWithout(replica, id, "demoted");
-    // If the other voter missed the commit, it would need this node's vote, which a longer log refuses forever.
+    // If the other voter missed the commit, it would still need this node's vote, which this node would refuse forever if its own log is longer.
     if (id === replica.core.id && voters.length === 2) {
       const message = "the leader of two voters cannot be demoted; transfer leadership first";
       throw new RaftNodeError("unsupported-change", message);

@@ -91,7 +91,7 @@ export class MemberForwarder {
       while (this.#isPending(attempt) && isFollowing() && clock.now() < deadlineMs) {
         await orAborted(replica.turn(), signal, abortedInFlight);
       }
-      // The change itself may have ended this node or the leadership, just before the response arrives.
+      // The change itself may have removed this node or the leader, just before the response arrives.
       if (attempt.isSent) await waitWithTimeout(clock, electionTicks * tickMs, talk);
       return attempt.outcome ?? failure();
     } finally {

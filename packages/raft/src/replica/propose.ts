@@ -30,7 +30,7 @@ export function propose(
   onPlaced?: (place: EntryPosition) => void,
 ): Promise<Applied> {
   const { leadership, applier } = replica;
-  // A cheap check, because this runs for every proposal. Raft refuses proposals that pass it wrongly.
+  // Check only the cached leader, because this runs for every proposal. If it is stale, the core rejects the proposal later.
   if (leadership.leader !== replica.core.id) leadership.check();
   if (applier.isFull(replica.options.limits)) {
     const reason = `the state machine is too slow: ${applier.queuedEntries} entries (${applier.queuedBytes} bytes) wait to be applied`;

@@ -14,7 +14,7 @@ interface Round {
   readonly readers: readonly Reader[];
 }
 
-/** Start and deadline of a read. */
+/** The deadline and abort signal of a read. */
 export interface ReadRequest {
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
@@ -131,7 +131,7 @@ export class Reads {
         reader.settle(new RaftNodeError("timeout", reason));
       }
     }
-    // Reads must also time out if the state machine hangs.
+    // Drop timed-out reads, which would otherwise accumulate while the state machine hangs.
     this.#confirmed = this.#confirmed.filter(({ readers }) =>
       readers.some(({ isSettled }) => !isSettled()),
     );

@@ -88,7 +88,7 @@ export class RemovalDetector {
     return { index, wasRemoved: this.#removedMembers.has(peer) };
   }
 
-  /** Whether a learner has a log in which this node should be a member, but is none. */
+  /** Whether a learner appears to have another group's log: it reported that this node is not a member at an index where it was one. */
   isForeignLearner(peer: NodeId): boolean {
     return this.#foreignLearners.has(peer);
   }

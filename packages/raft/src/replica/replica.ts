@@ -251,7 +251,7 @@ export class Replica {
   #flush(): void {
     if (this.#state !== "running") return;
     this.submissions.flush();
-    // After a loss of leadership, proposals are refused immediately. So none waits into a later term.
+    // A node that has lost leadership does not delay proposals. They are rejected immediately, so that none is carried over into a later term.
     const isProposing = this.proposals.hasInFlight && this.leadership.term !== undefined;
     if (this.proposals.hasWaiting && this.#proposalDelay.maySend(isProposing)) {
       this.proposals.flush((data) => appendAndLocate(this.core, () => this.core.propose(data)));

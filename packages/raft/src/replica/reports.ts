@@ -101,7 +101,7 @@ export class Reports implements ReportExchange {
     if (leadership.leader !== undefined) return;
     // A member that has missed the commit of a change would ask the old voters forever.
     core.learnCommit(logIndex(this.#membersAt.index), term(this.#membersAt.term));
-    // A wiped founder must hear from those that know it, before it elects a leader with others.
+    // A founder with an empty log may have been wiped. Contact the other voters once, so that any that remember its log can stop it before it helps to elect a leader.
     const { lastIndex, confState } = core.status();
     if (this.#hasGreeted || lastIndex !== EMPTY_STATE_INDEX) return;
     this.#hasGreeted = true;

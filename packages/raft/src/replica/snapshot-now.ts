@@ -29,7 +29,7 @@ export async function openFreshSnapshot(
     }
     if (state === "taken") {
       const reader = await store.openSnapshot();
-      // One from the leader counts as taken before it is installed.
+      // Check the index: a snapshot from the leader counts as taken before it is installed.
       if (reader !== undefined && reader.metadata.index >= index) return reader;
       await reader?.close();
     }

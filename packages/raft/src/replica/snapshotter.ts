@@ -83,7 +83,7 @@ export class Snapshotter {
     return "pending";
   }
 
-  /** Called when a snapshot from the leader was installed. */
+  /** Called when the installation of a snapshot from the leader is queued. */
   received(index: number): void {
     this.#newestIndex = Math.max(this.#newestIndex, index);
   }

@@ -54,7 +54,7 @@ export class StateCheck {
       return;
     }
     this.#hasUpdates ||= applier.hashes.recent !== recent;
-    // A difference also depends on the time and on the members.
+    // Re-evaluate an open difference even without new hashes: a timeout or a membership change can affect it.
     const isOpen = this.#undecidedSinceMs !== undefined || this.#status.difference !== undefined;
     if (this.#hasUpdates || isOpen) this.#compare(nowMs);
   }
@@ -90,7 +90,7 @@ export class StateCheck {
     recent.set(core.id, applier.hashes.recent);
     const result = compareStates(this.#status, recent, confState);
     if (result.difference?.hasMajority === false && this.#status.difference === undefined) {
-      // The hashes that decide may be on their way.
+      // Wait before raising the alarm: hashes that would form a majority may still arrive.
       this.#undecidedSinceMs ??= nowMs;
       if (nowMs - this.#undecidedSinceMs < STATE_MAJORITY_WAIT_MS) return;
     }
@@ -102,7 +102,7 @@ export class StateCheck {
     const { options, events } = this.#ports;
     const { difference } = result;
     const isKnown = isSameDifference(this.#status.difference, difference);
-    // Users get these objects.
+    // Freeze these objects, because `status()` and events expose them to the application.
     for (const part of [result, difference, difference?.members]) Object.freeze(part);
     this.#status = result;
     if (isKnown) return;

@@ -15,9 +15,9 @@ export type CommandDecision =
   | { readonly type: "refuse"; readonly code: RaftSessionErrorCode };
 
 interface Session {
-  /** All commands up to this sequence are forgotten. */
+  /** The client has acknowledged the results of all commands up to this sequence number, so they are discarded. */
   answered: number;
-  /** Results of applied commands without a response, by sequence. Stored as JSON, so that callers cannot modify them. */
+  /** Results that the client has not acknowledged yet, by sequence. Stored as JSON, so that callers cannot modify them. */
   readonly results: Map<number, string>;
 }
 
@@ -65,12 +65,12 @@ export class SessionTable {
     if (results.size >= this.#limits.resultsPerSessionMax) {
       return { type: "refuse", code: "session-full" };
     }
-    // Reserves the place, because later commands may be checked before the result is available.
+    // Reserve a result slot now, because later commands in the batch are checked against the limit before this result exists.
     results.set(command.sequence, NO_RESULT_YET);
     return { type: "apply" };
   }
 
-  /** Stores the result of an applied command, unless it was answered or its session ended meanwhile. */
+  /** Stores the result of an applied command, unless the client acknowledged it or its session ended meanwhile. */
   keep({ session: id, sequence }: { session: number; sequence: number }, result: string): void {
     const session = this.#sessions.get(id);
     if (session?.results.has(sequence) === true) session.results.set(sequence, result);

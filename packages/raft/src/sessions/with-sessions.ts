@@ -32,7 +32,7 @@ interface Step {
  * snapshots have no table.
  */
 export function withSessions(inner: StateMachine, options: SessionOptions = {}): StateMachine {
-  // The node sees only the wrapper, which would hide missing results or an empty snapshot.
+  // Guard the inner machine too: the node's own guard sees only this wrapper, which would hide missing results or an empty snapshot.
   const guarded = new GuardedMachine(inner);
   const table = new SessionTable({
     sessionsMax: options.sessionsMax ?? SESSIONS_MAX_DEFAULT,

@@ -86,7 +86,7 @@ export class Recorder {
         instruments.raft_append_entries(entries);
         instruments.raft_append_bytes(bytes);
       }
-      // A candidate votes for itself, and this vote is a response of a write.
+      // Count elections by the candidate's vote for itself, which is delivered as a response to the write that persists it.
       const isOwnVote = request.responses.some(
         ({ type, to }) => type === "vote-response" && to === this.#node,
       );

@@ -14,7 +14,7 @@ export class AppliedChecker {
     return this.#violations;
   }
 
-  /** The highest applied index of all members. */
+  /** The number of distinct entries that the members have applied. */
   get entries(): number {
     return this.#seen.size;
   }

@@ -166,7 +166,7 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   }
 
   /**
-   * Advances time until there is a leader that has applied an entry of its own term, and all running members know it.
+   * Advances time until there is a leader that has applied an entry of its own term, and all running voters know it.
    */
   async elected(options: WaitOptions = {}): Promise<TestMember<S>> {
     let found: TestMember<S> | undefined;

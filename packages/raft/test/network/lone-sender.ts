@@ -24,7 +24,7 @@ export function snapshotFrom(sender: number, about: { term?: number; index?: num
   } as const satisfies SnapshotMessage;
 }
 
-/** The sender's side of one snapshot connection to node 1, by hand. */
+/** The sender's side of one snapshot connection to node 1, driven manually. */
 export class LoneSender {
   readonly connection: Connection;
   readonly #cluster: Cluster;

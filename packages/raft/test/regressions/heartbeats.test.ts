@@ -24,7 +24,7 @@ async function write(cluster: TestCluster, name: string, ms: number): Promise<st
 }
 
 describe("heartbeats and appends that overtake each other", () => {
-  // The leader is cut off, goes on writing, and hears of the next one in the middle of that; now and then one loses power.
+  // The leader is cut off, continues writing, and hears of the next one in the middle of that; now and then one loses power.
   it.each([1, 2, 3])(
     "keep logs, leaders and state machines consistent across terms and restarts (hashicorp/raft 695, seed %i)",
     async (seed) => {

@@ -128,7 +128,7 @@ async function read(
   abort();
 }
 
-/** Now and then a client loses its patience. */
+/** Now and then a client gives up waiting. */
 function aborting(parts: ClientParts, random: Random) {
   const controller = new AbortController();
   const isImpatient = random.chance(0.1);

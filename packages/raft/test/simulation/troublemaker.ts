@@ -14,7 +14,7 @@ const MEMBERS_MAX = 6;
 
 type Parts = Pick<ClientParts, "cluster" | "sleep" | "count" | "fail" | "isOn">;
 
-/** What finds no room on a full disk: anything, or what needs a new file while the present ones have room, or snapshots. */
+/** What finds no space on a full disk: anything, or what needs a new file while the current ones have space, or snapshots. */
 const fullDisks: Readonly<Record<string, (operation: VfsOperation, path: string) => boolean>> = {
   "for anything": (operation) => operation === "write" || operation === "create",
   "for new files": (operation) => operation === "create",

@@ -36,7 +36,7 @@ export interface TroublePorts {
   readonly done: () => number;
   /** Milliseconds within which the group must work again after each wave. */
   readonly recoveryMs: number;
-  /** Once it aborts, no new trouble comes, and what there is ends at once. */
+  /** Once it aborts, no new trouble comes, and what there is ends immediately. */
   readonly over: AbortSignal;
 }
 
@@ -51,7 +51,7 @@ export class Troublemaker {
     this.#random = ports.random;
   }
 
-  /** Resolves when all is mended: every link whole, every member started and awake. */
+  /** Resolves when all faults are repaired: every link whole, every member started and awake. */
   async run(): Promise<void> {
     const { over, group } = this.#ports;
     while (!over.aborted && group.faults.length === 0) {

@@ -8,8 +8,7 @@ const codeCount = 2 ** codeBitsMax;
  * `too-large` above `bytesMax`, `truncated` without an end code, `malformed` for an unassigned code.
  */
 export function decompressLzw(bytes: Uint8Array, bytesMax: number): Uint8Array | CodecErrorCode {
-  // Strings need no memory of their own: each is a part of the output, where its code was assigned, and the byte after
-  // it.
+  // The table stores only offsets and lengths: each string already occurs in the output, as an earlier string followed by one more byte.
   const numbers = Math.min(codeCount, endCode + bytes.length + 2);
   const starts = new Int32Array(numbers);
   const lengths = new Int32Array(numbers);

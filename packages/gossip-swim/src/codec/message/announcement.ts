@@ -15,7 +15,7 @@ import type { AliveMessage, Announcement, StateEntry } from "../wire-messages.ts
 import { ipBytesMax, isIp, portMax } from "./fields.ts";
 import { defaultVersions, readVersions } from "./versions.ts";
 
-/** State exchanges contain the same data under other field names, and the state. */
+/** The shapes of an `alive` message and of a push/pull entry. The entry calls `Node` `Name`, and adds `State`. */
 const alive = extendedShapeOf(["Incarnation", "Node", "Addr", "Port", "Meta", "Vsn"], ["Ext"]);
 const entry = extendedShapeOf(
   ["Name", "Addr", "Port", "Meta", "Incarnation", "State", "Vsn"],

@@ -50,7 +50,7 @@ export function writeIndirectPing(packer: Packer, message: IndirectPingMessage):
   packer.bytes(message.ip);
 }
 
-/** Go omits empty fields. */
+/** Counts the source fields to write. Like Go, it omits empty ones. */
 function sourceFields(source: PingSource | undefined): number {
   if (source === undefined) return 0;
   return source.name === "" ? 2 : 3;

@@ -38,10 +38,7 @@ export class ByteQueue {
     this.end = waiting.length;
   }
 
-  /**
-   * Skips the next msgpack value and returns its start. It ends at `start`. Both offsets are valid until the next
-   * chunk.
-   */
+  /** Consumes the next msgpack value and returns its start offset. The value ends at the queue's new `start`. Both offsets are valid until the next chunk. */
   *value(): Incremental<number> {
     const scanner = new ValueScanner();
     let end = scanner.endOf(this.bytes, this.start, this.end);

@@ -16,7 +16,7 @@ export class BatchedUpdates {
   /** Whether the current packet is a batch. If so, its updates about other members go directly into `received`. */
   isArriving = false;
 
-  /** Returns the removed message, unless a batch has spread it already. */
+  /** Removes the update about a member from all batch queues. Returns it, unless a batch has already delivered it. */
   remove(name: string): Uint8Array | undefined {
     const part = this.handedOver.get(name)?.part;
     this.handedOver.delete(name);

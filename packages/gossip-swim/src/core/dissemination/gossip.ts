@@ -12,7 +12,7 @@ export class Gossip {
   readonly #round: RoundTimer;
   /** Rounds start at this offset in every interval, whichever event triggered them. */
   readonly #phaseMs: number;
-  /** The intervals between rounds with which the next one was scheduled. */
+  /** The number of gossip intervals for which the next round was scheduled; Infinity if none is scheduled. */
   #intervals = Infinity;
 
   constructor(ctx: Context) {

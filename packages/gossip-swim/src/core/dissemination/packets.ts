@@ -74,7 +74,7 @@ function remainingPacketBytes({ config }: Context, parts: readonly Uint8Array[])
   return leftBytes;
 }
 
-/** Fills a packet with queued gossip. Membership updates go first, except that application messages periodically take priority; being larger, they would otherwise never fit. */
+/** Fills a packet with queued gossip. Membership updates go first, except that application messages take priority in a random third of the gossip packets; being larger, they would otherwise never fit. */
 function fill(
   ctx: Context,
   parts: Uint8Array[],

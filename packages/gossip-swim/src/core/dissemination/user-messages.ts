@@ -3,9 +3,7 @@ import { encodeMessage } from "../../codec/message/encode-message.ts";
 import { userMessagesMax } from "../../limits.ts";
 import { BroadcastQueue } from "./queue.ts";
 
-/**
- * Application messages that wait for gossip. Forwarded messages are sent only while there are none of this node's own.
- */
+/** Application messages that wait for gossip. This node's own messages go into a packet first; forwarded ones fill the remaining space. */
 export class UserMessages {
   readonly #own = new BroadcastQueue();
   readonly #passedOn = new BroadcastQueue();
@@ -26,7 +24,7 @@ export class UserMessages {
 
   put(payload: Uint8Array, { key, isPassedOn = false }: BroadcastOptions): void {
     this.#count += 1;
-    // Starts with a digit that no key of the caller starts with.
+    // The prefix separates generated keys (0) from the caller's keys (1).
     const place = key === undefined ? `0${this.#count}` : `1${key}`;
     for (const queue of [this.#own, this.#passedOn]) queue.remove(place);
     const queue = isPassedOn ? this.#passedOn : this.#own;

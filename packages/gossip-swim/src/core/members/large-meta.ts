@@ -16,7 +16,7 @@ export class LargeMeta {
     return metaDigest;
   }
 
-  /** Call it before a member's announcement is replaced. Its meta stays visible until large meta is fetched. */
+  /** Keeps a member's current small meta visible until its new large meta is fetched. Call it before replacing the announcement. */
   keepPrevious(slot: Slot, { meta }: Announcement, next: Announcement): void {
     if (isMetaDigest(next.meta) && !isMetaDigest(meta))
       this.#bodies.set(slot, { marker: noBytes, meta });

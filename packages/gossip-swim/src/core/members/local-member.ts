@@ -107,7 +107,7 @@ export class LocalMember {
   }
 
   /**
-   * Limits answers to one per probe interval. Two nodes with the same name would otherwise raise their incarnations at
+   * Reports a name conflict and returns true, at most once per probe interval. Two nodes with the same name would otherwise raise their incarnations at
    * gossip speed.
    */
   #mayAnswerConflict(received: Announcement): boolean {

@@ -194,11 +194,7 @@ export class Membership {
     return false;
   }
 
-  /**
-   * Handles a member that is dead or left here but announces itself with an old incarnation. Soon after its end, this
-   * is only old gossip. Later, it came back through members that had forgotten it, and does not know which incarnation
-   * it must exceed. Then this node informs it directly.
-   */
+  /** Handles an announcement with an old incarnation from a member that this node considers dead or left. Within `gossipToTheDeadMs`, it is just delayed gossip. Later, it means that the member rejoined through nodes that had forgotten it, and does not know which incarnation to exceed. This node then sends it a suspicion to refute. */
   #informReturnedMember(slot: Slot): void {
     const { roster, config, nowMs } = this.#ctx;
     if (nowMs - roster.changedMsOf(slot) > config.gossipToTheDeadMs) this.#requestRefutation(slot);

@@ -32,7 +32,7 @@ export class Roster {
   #states = new Uint8Array(CAPACITY_MIN);
   #incarnations = new Uint32Array(CAPACITY_MIN);
   #announcementIds = new Uint32Array(CAPACITY_MIN);
-  /** Time of the last state membership change that are not alive. */
+  /** The time of the last state change, for members that are not alive. */
   readonly #changedMs = new Map<Slot, number>();
   readonly #counts = [0, 0, 0, 0, 0];
 

@@ -27,7 +27,7 @@ export class Neighbour {
     return this.#find((slot) => this.#roster.isAlive(slot));
   }
 
-  /** Called when a member was added or forgotten. */
+  /** Updates the cached successor after a member was added, revived or forgotten. */
   changed(slot: Slot): void {
     const isHeld = this.#roster.isActive(slot);
     if (!isHeld && slot === this.#slot) this.#slot = undefined;

@@ -206,7 +206,7 @@ export class Prober {
       };
       sendPacket(this.#ctx, roster.addressOf(helper), [request]);
     }
-    // Several members probe a suspect at once. If it is only slow, their streams would silence it.
+    // Skip the TCP probe for a suspect: several members probe it concurrently, and their connections would overwhelm a node that is merely slow.
     if (!roster.isAlive(slot)) return;
     if (!config.streamProbe || !understands(versions, UNDERSTANDS_STREAM_PING)) return;
     const ping: PingMessage = { type: "ping", sequence, target, source: this.#ownSource() };
@@ -318,7 +318,7 @@ export class Prober {
     sendPacket(this.#ctx, relay.requester, [{ type: "nack", sequence: relay.requesterSequence }]);
   }
 
-  /** A suspect gets the accusation with the ping, so that it can refute in the response. */
+  /** Sends a ping. A suspect also gets the accusation, so that it can refute in its response. */
   #ping(slot: Slot, sequence: number): void {
     const { roster } = this.#ctx;
     const target = roster.nameOf(slot);

@@ -12,7 +12,7 @@ interface Suspicion {
   /** Multiplier of all timeouts of this suspicion. It never decreases. */
   slowdown: number;
   confirmations: number;
-  /** Earliest time to declare the suspect dead. Set when it acks a ping or this node stalls. */
+  /** Earliest time to declare the suspect dead. Set when it acks a ping. */
   notBeforeMs: number;
   /** Time of the last ping before the verdict. */
   pingedMs: number | undefined;
@@ -61,7 +61,7 @@ export class Suspicions {
     const suspicion = this.#bySlot.get(slot);
     if (suspicion === undefined || by === "" || suspicion.accusers.has(by)) return false;
     const counts = suspicion.confirmations < suspicion.bounds.confirmationsMax;
-    // Further confirmations no longer shorten the time. But this node's own observation lets it decide itself.
+    // Further confirmations no longer shorten the timeout. This node's own is still recorded, because only accusers may declare the suspect dead without an extra delay.
     if (!counts && by !== this.#ctx.localName) return false;
     suspicion.accusers.add(by);
     if (counts) suspicion.confirmations += 1;
@@ -135,7 +135,7 @@ export class Suspicions {
       notBeforeMs,
     );
     if (config.lastPing) {
-      // A node without an observation of its own leaves the decision to the accusers, unless they are silent.
+      // A node that is not an accuser waits one more probe interval, so that an accuser normally declares the death first.
       if (!accusers.has(localName)) dueMs += slowdown * config.probeIntervalMs;
       if (pingedMs === undefined) dueMs -= slowdown * config.probeTimeoutMs;
       else dueMs = Math.max(dueMs, pingedMs + slowdown * config.probeTimeoutMs);

@@ -62,8 +62,7 @@ export function mergeState(
   }
   for (const entry of entries) membership.merge(entry);
   if (userState.length > 0) hooks.mergeUserState?.(userState, isJoin);
-  // Nodes of this package list themselves first. Others use any order, may include this node after its return, and drop
-  // extensions.
+  // Detect an exchange with this node itself: nodes of this package list themselves first. Other implementations may list this node first by chance, but they drop its extensions.
   const [first] = entries;
   return first?.announcement.name !== localName || first.announcement.extensions === 0;
 }

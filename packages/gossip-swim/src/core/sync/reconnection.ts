@@ -30,7 +30,7 @@ export class Reconnection {
     const wantedMax = roster.deadCount + this.#seeds.length;
     if (wantedMax === 0) return undefined;
     const drawn = (random.next() * roster.activeCount) / ATTEMPTS_PER_DEAD;
-    // Finding the stranded seeds reads all members. In a large cluster, the draw mostly decides without them.
+    // Finding the seeds without an active member scans all members. Compare with the upper bound first, which usually avoids the scan in a large cluster.
     if (drawn >= wantedMax) return undefined;
     const seeds = this.#strandedSeeds();
     const wanted = roster.deadCount + seeds.length;

@@ -67,7 +67,7 @@ export class Sync {
     );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
-    // A stream costs as much as a hundred packets, if it has a TLS handshake.
+    // Skip exchanges that are unlikely to help: a stream with a TLS handshake costs as much as a hundred packets.
     if (isViewShared || (this.#isGossipPending() && random.next() > SYNC_FRACTION_DURING_GOSSIP))
       return;
     const [peer] = order.sample(1, (slot) => roster.isAlive(slot));

@@ -5,7 +5,7 @@ import { expressionLengthMax, expressionStepsMax } from "./limits.ts";
 type Part = (starts: ReadonlySet<number>) => ReadonlySet<number>;
 
 const isWord = (letter: string): boolean => /\w/.test(letter);
-/** Conditions between two characters. Before the first and after the last one, the character is empty. */
+/** Zero-width assertions, which test the characters on both sides of a position. Before the first and after the last one, the character is empty. */
 const edges = new Map<string, (before: string, after: string) => boolean>([
   ["^", (before) => before === ""],
   ["$", (_before, after) => after === ""],

@@ -13,7 +13,7 @@ export const messagesRememberedMax = 1024;
 /** Intents of unknown nodes. Failure mode: further ones are neither stored nor forwarded. */
 export const intentsMax = 4096;
 
-/** Milliseconds for which such an intent is valid, as in Serf. */
+/** Milliseconds for which an intent of an unknown node is kept, as in Serf. */
 export const intentRetentionMs = 300_000;
 
 /**

@@ -71,7 +71,7 @@ export class QueryResponder {
     const { name, payload, from } = query;
     if (!name.startsWith(INTERNAL)) return this.#ports.answer({ name, payload, from: from.name });
     if (name === `${INTERNAL}conflict`) return this.#answerConflict(payload);
-    // The remaining internal query is a ping; its ack is sufficient.
+    // Apart from key queries, the only other internal query is a ping, which needs just its ack.
     return answerKeyQuery(query, this.#ports, responseBytesMax - RESPONSE_HEADER_BYTES);
   }
 

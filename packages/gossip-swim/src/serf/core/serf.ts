@@ -239,7 +239,7 @@ export class Serf {
   #handleIntent(intent: Intent, nowMs: number, { isState = false } = {}): boolean {
     const { name, type } = intent;
     if (name === this.#ports.name && type === "leave") {
-      // An intent from before a restart, or an operator's mistake.
+      // Refute a leave intent about this node. It dates from before a restart, or is an operator's mistake.
       if (this.#statuses.isNewer(intent)) this.stay();
       return false;
     }

@@ -59,7 +59,7 @@ test("each round has exactly the present members, after any joins and removals",
           expect(slot === undefined ? there.size === 0 : there.has(slot)).toBe(true);
         }
       }
-      // The rest of the present lap, and then a whole one.
+      // The rest of the current lap, and then a whole one.
       let laps = 0;
       while (there.size > 0 && laps === 0) order.next(anybody, () => (laps += 1));
       const lap = Array.from({ length: Math.max(0, there.size - 1) }, () =>

@@ -15,7 +15,7 @@ interface AgentEvent {
 export interface OurAgent extends Agent {
   /** All events so far. */
   events(): AgentEvent[];
-  /** Halts the process, or lets it go on. */
+  /** Halts the process, or lets it continue. */
   signal(signal: "SIGSTOP" | "SIGCONT"): void;
 }
 

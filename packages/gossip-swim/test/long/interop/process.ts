@@ -10,7 +10,7 @@ export interface TestProcess {
   /** Waits for a line that the test is looking for; fails when the process ends without it. */
   waitFor(isWanted: (line: string) => boolean): Promise<string>;
   write(line: string): void;
-  /** Halts it, or lets it go on. */
+  /** Halts it, or lets it continue. */
   signal(signal: "SIGSTOP" | "SIGCONT"): void;
   /** The exit status once it has ended, or null when a signal ended it. */
   readonly ended: Promise<number | null>;

@@ -5,7 +5,7 @@ import { createKeyRing } from "../../../src/security/key-ring.ts";
 import { Serf } from "../../../src/serf/core/serf.ts";
 import { encodeTags } from "../../../src/serf/core/tags.ts";
 
-/** One member in a cluster without a network: what it sends arrives at once, and is counted. */
+/** One member in a cluster without a network: what it sends arrives immediately, and is counted. */
 export interface SerfNode {
   readonly serf: Serf;
   /** `TYPE NAME`, or the name of an event of the application. */

@@ -88,7 +88,7 @@ export class Node {
   /** When each message of the next Ready was sent. */
   readonly #sent = new Map<Parcel, number>();
   #hardState: HardState | undefined = undefined;
-  /** What was not taken during the present step. */
+  /** What was not taken during the current step. */
   readonly #dropped = new Set<RaftTrace["type"]>();
 
   constructor(start: NodeStart) {

@@ -29,7 +29,7 @@ export type Item =
   | { readonly kind: "mark" }
   | { readonly kind: "hard-state"; readonly hardState: HardState }
   | { readonly kind: "snapshot"; readonly metadata: SnapshotMetadata }
-  // Without a wrapper object, because there are millions.
+  // Entries have no wrapper object, because a log can contain millions.
   | Entry;
 
 const HARD_STATE = 1;
@@ -123,7 +123,7 @@ export function batchBytes({ entries, hardState }: AppendBatch): number {
   return bytes;
 }
 
-/** Whether an entry directly follows another one. */
+/** Whether an entry has the same term and kind as the previous one, and so can use the short "next entry" encoding. */
 function isNext(entry: Entry, previous: Entry | undefined): boolean {
   return previous?.term === entry.term && previous.kind === entry.kind;
 }

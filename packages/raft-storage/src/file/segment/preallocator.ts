@@ -30,8 +30,7 @@ export class SegmentPreallocator {
   }
 
   /**
-   * Called when the current segment is written up to `end`. Starts to prepare the next file in the background if it is
-   * time.
+   * Called when the current segment is written up to `end`. Starts to prepare the next file in the background once the segment is half full.
    */
   prepare(end: number): void {
     const { segmentBytes, onAllocationFailed: onShort } = this.#options;

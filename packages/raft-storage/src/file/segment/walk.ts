@@ -152,7 +152,7 @@ export async function walkLog(
     const cipher = segmentCipher(place.keys, path, segment.header);
     const isLast = segment === segments.at(-1);
     end = walkSegment({ path, segment, cipher, bytes, isLast, from: undefined }, visit);
-    // An open store may continue to write during each read of the file. Real damage stays at its offset.
+    // A running store may have been writing while the file was read, which looks like damage. Read it again: only real damage stays at the same offset.
     while (end.proof !== undefined) {
       const from: WalkedSegment = end;
       const again = await readWhole(place.vfs, path, new Uint8Array(segment.fileBytes));

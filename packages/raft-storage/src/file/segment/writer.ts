@@ -131,7 +131,7 @@ export class SegmentWriter {
     return this.#writeInBackground(data, position, before);
   }
 
-  // Attempts a synchronous write. If it fails, the write is retried in the background, which also fails if the disk is full.
+  // Attempts a synchronous write. Returns false if that is unsupported, the write is short or the disk is full; the caller then retries in the background. Other errors are thrown.
   #writeNow(data: Uint8Array, position: number): boolean {
     if (this.#file.writeDurablyNow === undefined) return false;
     const startedAt = performance.now();

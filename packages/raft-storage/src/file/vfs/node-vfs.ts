@@ -51,7 +51,7 @@ function withDirectWrites(file: VfsFile, descriptor: number, flags: number): Vfs
     }
     return isRefused ? undefined : direct;
   };
-  // The error of file systems that need another alignment.
+  // File systems that need a different alignment report EINVAL: stop using direct writes.
   const refuse = (error: unknown): void => {
     if (systemCode(error) !== "EINVAL") throw error;
     isRefused = true;
@@ -132,7 +132,7 @@ function settle<T = void>(
 }
 
 async function syncDirectory(directory: string): Promise<void> {
-  // Windows neither needs nor supports it.
+  // Windows neither needs nor supports syncing a directory.
   if (process.platform === "win32") return;
   const handle = await open(directory, "r");
   try {

@@ -48,13 +48,11 @@ export interface Vfs {
   list(directory: string): Promise<readonly string[]>;
   /** `create` creates or empties the file and opens it for reading and writing. `update` requires an existing file. */
   open(path: string, mode: "read" | "update" | "create"): Promise<VfsFile>;
-  /** Atomically replaces an existing file with the new name. */
+  /** Renames a file, atomically replacing any file at `to`. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
   syncDirectory(directory: string): Promise<void>;
-  /**
-   * Waits until pending events are handled, so that their appends can share the next sync. Undefined: one microtask.
-   */
+  /** Yields to the event loop, so that appends from pending events can share the next sync. If undefined, the store waits for one microtask. */
   turn?: (() => Promise<void>) | undefined;
   /**
    * Locks the directory for this process; resolves to a release function. The lock ends with the process.

@@ -132,7 +132,7 @@ export const acts: Readonly<Record<string, (site: Site) => Promise<void>>> = {
     const disarm = await crashAtCommit(site, name === "replace" ? 3 : 1);
     const isDone = await site.attempt(name, calls[name]());
     disarm();
-    // The operator believes the answer, and takes the machine away at once.
+    // The operator believes the answer, and takes the machine away immediately.
     if (isDone && (name === "remove" || name === "replace")) site.retire(target);
     if (random.chance(0.3)) for (const machine of group.running) machine.crash();
     await site.pause(4_000);
