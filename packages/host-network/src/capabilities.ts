@@ -92,7 +92,7 @@ export async function missingWireGuard(
   const script = "test -c /dev/net/tun && command -v setsid && command -v wireguard-go";
   if (await works("sh", "-c", script)) return undefined;
   const device = `${devicePrefix}e0probe`;
-  // If adding fails, another process may just have the device, or an earlier one has left it.
+  // If adding fails, the device may already exist: another process is probing, or an earlier one left it behind.
   const wasAdded = await works("ip", "link", "add", device, "type", "wireguard");
   if ((await works("ip", "link", "del", device)) || wasAdded) return undefined;
   const reason =

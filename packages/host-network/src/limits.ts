@@ -34,7 +34,7 @@ export const COPROCESS_TRANSACTION_CHARS_MAX: number = 64 * 1024;
 /** Characters after which the running `nft` is replaced at the next comparison, because it keeps them in memory. */
 export const NFT_INPUT_CHARS_MAX: number = 256 * 1024;
 
-/** The same for the characters that a monitor of the kernel has printed. */
+/** Characters of output after which a kernel event monitor is restarted at the next comparison, to free its memory. */
 export const MONITOR_OUTPUT_CHARS_MAX: number = 256 * 1024;
 
 /** Time for which a half-closed TCP connection may be idle. Then its next packets are lost. */
@@ -129,7 +129,7 @@ export const MOVED_FLOW_IDLE_MS = 180_000;
 /** Waiting clients of a lost host whose connections are reset immediately. Others get the reset when they send. */
 export const WOKEN_CLIENTS_MAX = 16_384;
 
-/** Sockets that are open at the same time for that. */
+/** Sockets that are open at the same time to reset the connections of a lost host's clients. */
 export const WOKEN_CLIENTS_AT_ONCE_MAX = 64;
 
 /**

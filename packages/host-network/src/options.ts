@@ -27,7 +27,7 @@ export interface HostNetworkOptions {
   readonly vxlanPort?: number;
   /** UDP port of WireGuard, for encrypted networks, the same on all hosts. Default: 4788. */
   readonly wireGuardPort?: number;
-  /** The private key, in base64, unless an earlier process has left a device. Default: a new one, so after each reboot. */
+  /** The WireGuard private key, in base64. The key of a device that an earlier process left takes precedence. Default: a new key, which therefore changes with each reboot. */
   readonly wireGuardKey?: string | undefined;
   /** Called at the start with the private key in use, if this host supports encrypted networks. */
   readonly onWireGuardKey?: (privateKey: string) => void;

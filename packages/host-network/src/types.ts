@@ -64,7 +64,7 @@ export interface Member {
   /** Whether it gets new connections of its service. Existing connections continue when this becomes false. */
   readonly ready: boolean;
   /**
-   * Whether it serves as a fallback while its service has no ready member: for the service's names and virtual IPs, but never for published
+   * Whether the member serves as a fallback while its service has no ready member: for the service's names and virtual IPs, but never for published
    * ports. Default: no.
    */
   readonly standby?: boolean;

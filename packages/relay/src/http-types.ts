@@ -22,14 +22,14 @@ export interface Route {
   /** A request with a larger body gets status 413. Default: no limit. */
   readonly bodyBytesMax?: number | undefined;
   /**
-   * Says that a target is expected. While the pool has no ready target, requests wait for up to this time. It counts from
+   * How long to hold (queue) requests while a target is expected. While the pool has no ready target, requests wait for up to this time. It counts from
    * when the pool lost its last target, or from when the route began to expect one. 0 holds no request, and answers the held
    * ones. Default: 15 s, and only after the pool has lost a target.
    */
   readonly holdMs?: number | undefined;
   /** What the targets speak: HTTP/1.1, or HTTP/2 without TLS, which gRPC needs. Default: `http`. */
   readonly protocol?: "http" | "h2c" | undefined;
-  /** If all routes of a host name have it, a request for a challenge `http-01` is routed like any other. Default: false. */
+  /** If all routes of a host name set this, ACME `http-01` challenge requests are routed like any other request, not answered by the relay. Default: false. */
   readonly passesChallenges?: boolean | undefined;
 }
 

@@ -123,7 +123,7 @@ export const HTTP_REQUESTS_MAX = 50_000;
 export const MEMORY_BYTES_PER_CONNECTION: number = 128 * 1024;
 export const MEMORY_BYTES_PER_REQUEST: number = 256 * 1024;
 
-/** Share of that memory for backlogs: the full buffers of uploads, responses, WebSockets and TCP connections whose receiver is slow. Beyond it, the longest stalled one is aborted. */
+/** Share of a process's memory budget for backlogs: the full buffers of uploads, responses, WebSockets and TCP connections whose receiver is slow. Beyond it, the longest stalled one is aborted. */
 export const BACKLOGS_MEMORY_SHARE = 0.25;
 
 /** A backlog counts as this much, or as three times its body if that is less. An upload over HTTP/2 adds its window of 256 KiB. */
@@ -195,7 +195,7 @@ export const HELD_REQUEST_BYTES: number = 16 * 1024;
 export const RELEASED_AT_FIRST = 2;
 export const RELEASED_GROWTH = 1.5;
 
-/** A released request that needs this long to connect shows that the target's listen queue is full. That number is then halved. */
+/** A released request that needs this long to connect shows that the target's listen queue is full. The number of requests released concurrently is then halved. */
 export const SLOW_CONNECT_MS = 500;
 
 /** Requests at a time on one connection. HTTP/2 refuses further ones; with HTTP/1.1 they close the connection. */
@@ -218,7 +218,7 @@ export const RECENT_CONNECTION_MS = 1_000;
 /** Times that an idempotent request without a body is sent again, if its connection closes before any response. */
 export const RETRIES_MAX = 2;
 
-/** Such a request also goes to another target if its own has left the pool, and has not begun to respond this much later. Its host may be dead. */
+/** An idempotent request without a body is retried on another target if its target left the pool this long ago and has not begun to respond. That target's host may be dead. */
 export const LEFT_TARGET_TIMEOUT_MS = 5_000;
 
 /** Bytes of a path with escapes or parameters, if a prefix of its host name has a password. A longer one gets status 400: it has too many interpretations. */

@@ -37,10 +37,7 @@ export interface RelayOptions {
    * nothing is applied.
    */
   readonly partial?: boolean | undefined;
-  /**
-   * Called before a relay is replaced. It should make clients wait that connect to these TCP ports, as a firewall does that drops
-   * their first packet. It resolves to a function that ends this. Default: clients are refused for a few milliseconds.
-   */
+  /** Called before a relay is replaced. It should delay new connections to these TCP ports, for example with a firewall rule that drops SYN packets, and resolve to a function that ends the pause. Default: clients are refused for a few milliseconds. */
   readonly pauseConnections?:
     | ((ports: readonly number[]) => Promise<() => Promise<unknown>>)
     | undefined;
@@ -56,7 +53,7 @@ export interface RelaySettings {
   readonly processesMax: number;
   readonly endsWithController: boolean;
   readonly version: string;
-  /** The release of Node. Its program can change while its path stays. */
+  /** The Node.js version. The executable can be upgraded without its path changing. */
   readonly runtime: string;
   readonly command: readonly [string, ...string[]];
 }
@@ -90,7 +87,7 @@ export function resolveOptions(options: RelayOptions): RelaySettings {
 }
 
 function ownCommand(): [string, string] {
-  // In a bundle, the address is that of the bundle, or undefined.
+  // In a bundle, `import.meta.url` is the bundle's URL, or undefined.
   const extension = /\/(?:src|dist)\/options\.([jt]s)$/.exec(import.meta.url)?.[1];
   if (extension === undefined) {
     throw new RelayError(

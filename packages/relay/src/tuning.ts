@@ -35,8 +35,8 @@ export function environmentOf(
   };
 }
 
-/** Applies in the relay's own process what no variable can set. */
+/** Applies the tuning that cannot be set through environment variables. Call it in the relay's own process. */
 export function tuneProcess(settings: RelaySettings): void {
-  // A pool below the threshold needs no system call.
+  // A buffer pool below glibc's mmap threshold (see `environmentOf`) is allocated without a system call.
   if (isSmall(settings)) Buffer.poolSize = 8 * 1024;
 }

@@ -121,9 +121,9 @@ export interface RelayStats {
   readonly processes: number;
   /** Connections that listeners accepted. */
   readonly connectionsTotal: number;
-  /** Of these, the ones for which no target could be reached. */
+  /** Accepted connections for which no target could be reached. */
   readonly connectionsFailedTotal: number;
-  /** Of these, the ones that are open now. */
+  /** Accepted connections that are currently open. */
   readonly connectionsOpen: number;
   /** Connections that were reset at a limit of the relay, or of their client. They do not count as accepted. */
   readonly connectionsRefusedTotal?: number | undefined;

@@ -107,7 +107,7 @@ export function drawFaultPlan(random: Random, bounds: FaultPlanBounds = {}): Fau
       loss: amount(lossMax),
       duplication: amount(0.2),
       reordering: amount(0.5),
-      // Only few runs use it; the caller decides.
+      // Late packets are opt-in: the caller enables them for the few runs that need them.
       late: 0,
       lateMsMean: 0,
       partitionEveryMs: every(),

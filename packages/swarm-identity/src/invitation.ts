@@ -13,7 +13,7 @@ export interface Invitation {
 
 const PREFIX = "WGLINV-1-";
 
-/** The fields of a fixed length come last, so a text that was cut off does not match. */
+/** The fixed-length fields come last, so a truncated invitation does not match. */
 const FORMAT = new RegExp(
   `^${PREFIX}([\\w-]*)-([0-9a-z]{${FINGERPRINT_DIGITS}})-([0-9a-z]{${JOIN_SECRET_DIGITS}})$`,
 );

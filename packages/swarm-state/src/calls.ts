@@ -84,7 +84,7 @@ export function createServer<T extends CallTable<T>>(
 
 function checked(check: Check<unknown>, value: unknown, path: string): unknown {
   if ("parse" in check) return check.parse(value);
-  // An async check would let the value pass before it has looked at it.
+  // An async check would accept the value before validating it.
   const schema: { check(value: unknown, path: string): unknown } = check;
   if (dropPromise(schema.check(value, path))) throw new TypeError("check() must be synchronous");
   return value;

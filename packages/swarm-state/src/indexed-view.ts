@@ -4,10 +4,7 @@ import type { View } from "./store.ts";
 import { swarmIndexing } from "./tables/tables.ts";
 import { TablesView } from "./view.ts";
 
-/**
- * Returns `view` itself if it has indexes. A view that was written for the first release has none: the result is then an
- * indexed copy, which takes time in proportion to the state.
- */
+/** Returns `view` itself if it supports index queries. A custom view that implements only the first release's interface does not: the result is then an indexed copy, which takes time proportional to the size of the state. */
 export function indexedView(view: Pick<View, "index" | "list">): View {
   if ("listBy" in view) return view as View;
   const tables = createTables(swarmIndexing);

@@ -15,7 +15,7 @@ export interface LogOrigin {
 
 /** The logs that a user with the role `deploy` may read. */
 export interface LogRights {
-  /** The user's stacks, each with the time at which the user got it. Services that were removed before are hidden. */
+  /** The user's stacks, each with the time at which access was granted. Logs of services removed before that time are hidden. */
   readonly stacks: readonly { readonly name: string; readonly sinceMs: number }[];
   /** The services that these stacks have now. */
   readonly serviceIds: readonly string[];
@@ -33,7 +33,7 @@ export interface LogSearch {
   readonly untilMs?: number | undefined;
   /** The number of last lines that are needed. The node may find more, and first reports how many. */
   readonly tail?: number | undefined;
-  /** Tasks that the caller reads itself: these, and those that were created after this time. */
+  /** Tasks to skip because the caller reads their logs itself: those in `taskIds`, and those created after `createdAfterMs`. */
   readonly except?:
     | { readonly taskIds: readonly string[]; readonly createdAfterMs: number }
     | undefined;
@@ -50,7 +50,7 @@ export type LogFinding =
 /** The logs of one node. */
 export interface NodeLogs {
   search(search: LogSearch, signal: AbortSignal): AsyncIterable<LogFinding>;
-  /** Deletes the logs of tasks that the node no longer has. Resolves to their bytes. */
+  /** Deletes the logs of tasks that the node no longer has. Resolves to the number of bytes freed. */
   prune(): Promise<number>;
 }
 
@@ -66,7 +66,7 @@ export function logOriginOf(task: Task): LogOrigin {
   return { taskId, serviceId, service: service.name, stack, replica: replicaNumber(task) };
 }
 
-/** Whether the stack and the names of a search select this log. */
+/** Whether this log matches the `stack` and `names` filters of a search. */
 export function selectsLog({ stack, names }: LogSearch, origin: LogOrigin): boolean {
   const isCalled = (name: string): boolean =>
     name === origin.service ||

@@ -14,7 +14,7 @@ export function findArtifact(view: Pick<View, "get">, digest: string): Artifact 
   return artifact?.digest === digest ? artifact : undefined;
 }
 
-/** The ids of the managers that have all blobs of the artifact. None: it is lost, until it is uploaded again. */
+/** The IDs of the managers that store all blobs of the artifact. If there are none, the artifact is lost until it is uploaded again. */
 export function holdersOf(view: Pick<View, "get">, { holders }: Artifact): readonly string[] {
   return holders.filter((id) => view.get("node", id)?.manager !== undefined);
 }

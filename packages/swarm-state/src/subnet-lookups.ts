@@ -15,7 +15,7 @@ import {
   sizedKey,
 } from "./tables/subnet-index.ts";
 
-/** Which routes {@link findHostRoute} looks for. */
+/** Which kernel routes {@link findHostRoute} looks for. */
 export interface HostRouteSearch {
   /** A subnet with a prefix length from 8 to 28, or to 124 for IPv6. */
   readonly subnet: string;

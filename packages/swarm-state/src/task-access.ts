@@ -131,7 +131,7 @@ export const TASK_ACCESS_REASONS = [
  * - `pause-too-short`: the changed files could not be read while the tasks were paused.
  * - `not-a-directory`: an archive should be unpacked into something that is not a folder.
  * - `damaged`: a file of a copy differs from its original.
- * - `store-is-read`: a restore or an export reads the store just now.
+ * - `store-is-read`: a restore or an export is reading the copy store.
  */
 export type TaskAccessErrorReason = (typeof TASK_ACCESS_REASONS)[number];
 

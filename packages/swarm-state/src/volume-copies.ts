@@ -89,7 +89,7 @@ export interface SetAsideOptions {
 export interface ImageRequest extends Pick<ContainerSpec, "image" | "imageCopy" | "registryAuth"> {
   /** Whether the service comes from a Compose file. */
   readonly isCompose: boolean;
-  /** With either, the node uses the image that it has. With `never`, it asks no registry. Default: it pulls a tag each time. */
+  /** With either policy, the node uses its local image if it has one. With `never`, it contacts no registry. Default: it pulls a tag each time. */
   readonly pullPolicy?: "missing" | "never" | undefined;
   /** The name without the digest that a deployment has added. A node that lacks `image` uses its own image of this name. */
   readonly givenImage?: string | undefined;

@@ -50,7 +50,7 @@ export interface VolumePoints {
   history(storeId: string): Promise<StoreHistory | undefined>;
   /**
    * Streams a volume of a recovery point as changes for `VolumeCopies.receive` into another copy store. It ends with the reason `damaged` if a file differs
-   * from the original. Meanwhile, other calls for the copy store fail with the reason `store-is-read`. Only `unpack` ends it.
+   * from the original. Meanwhile, other calls for the copy store fail with the reason `store-is-read`. The exception is `unpack`, which aborts the read.
    */
   read(request: PointRequest): AsyncIterable<Uint8Array>;
   /**

@@ -1,6 +1,6 @@
 /**
  * Default for the maximum size of a frame in bytes: enough for a batch of log entries or a chunk of a snapshot, and the
- * memory that one hostile peer can use. A larger frame is refused on send and closes the connection on receipt
+ * memory that one hostile peer can make this side allocate. A larger frame is refused on send and closes the connection on receipt
  * (`frame-too-large`).
  */
 export const FRAME_BYTES_MAX_DEFAULT: number = 16 * 1024 * 1024;

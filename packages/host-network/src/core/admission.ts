@@ -51,14 +51,14 @@ export class Admission {
     }
     if ((yield* this.#put(change)) !== undefined) {
       yield* this.#takeApart(change);
-      // This frees what the old versions had, so that two items can exchange their addresses below.
+      // The first attempt frees the addresses of the items' old versions, so that two items can swap addresses in the second.
       yield* this.#tryWaiting();
     }
     yield* this.#tryWaiting();
     return this.#affected;
   }
 
-  /** Applies the removals, which nothing can refuse. All other items wait. */
+  /** Splits a refused change: applies its removals, which cannot be refused, and marks all other items as pending. */
   *#takeApart({ networks = {}, members = {}, services = {} }: NetworkChange): Steps<void> {
     for (const value of networks.put ?? []) this.#wait({ kind: "network", value });
     for (const value of members.put ?? []) this.#wait({ kind: "member", value });

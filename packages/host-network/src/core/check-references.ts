@@ -93,7 +93,7 @@ function checkOverlap(
   }
 }
 
-/** Caches the parsed subnets. */
+/** Creates a function that checks that an address is in its network's subnet. It caches the parsed subnets. */
 function createAddressCheck(
   networkOf: (id: string) => OverlayNetwork | undefined,
 ): (owner: string, address: string, networkId: string) => void {

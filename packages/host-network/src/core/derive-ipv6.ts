@@ -17,7 +17,7 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
   const bridge = bridgeName(config, network.vxlanId);
   const setting = (path: string, value: string): Resource => ({ kind: "setting", path, value });
   if (mapping === undefined) {
-    // Otherwise members reach programs of this host at the bridge's link-local address. With a small MTU, it has no IPv6.
+    // Disable IPv6 on the bridge of an internal network, or members could reach this host's programs at its link-local address. A bridge whose MTU is too small for IPv6 has no such setting.
     const isClosed =
       network.internal && config.hasIpv6 === true && mtuOf(network, config) >= IPV6_MTU_MIN;
     return isClosed ? [setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "1")] : [];
@@ -25,9 +25,9 @@ export function ipv6NetworkResources(network: OverlayNetwork, config: HostConfig
   const gateway = mapping.toIpv6(network.address);
   return [
     setting(`net/ipv6/conf/${bridge}/disable_ipv6`, "0"),
-    // Members must not configure this host.
+    // Ignore router advertisements, so that members cannot change this host's routes.
     setting(`net/ipv6/conf/${bridge}/accept_ra`, "0"),
-    // Answer for virtual IPs, without delay.
+    // Answer neighbour solicitations for virtual IPs (proxy NDP), without delay.
     setting(`net/ipv6/conf/${bridge}/forwarding`, "1"),
     setting(`net/ipv6/conf/${bridge}/proxy_ndp`, "1"),
     setting(`net/ipv6/neigh/${bridge}/proxy_delay`, "0"),
@@ -66,7 +66,7 @@ export function ipv6VipResources(service: NetworkService, context: ServiceContex
     const bridge = bridgeName(config, network.vxlanId);
     const vip = mapping.toIpv6(virtualIp);
     return [
-      // Not an address of the bridge, as with IPv4: Docker removes all IPv6 addresses that it does not know.
+      // Unlike in IPv4, the virtual IP is not added to the bridge, because Docker removes all IPv6 addresses that it does not know.
       { kind: "proxy", device: bridge, address: vip },
       element("vip_addresses6", vip),
       ...balancerResources(`vip6-${virtualIp}`, targets(networkId, `vip-${virtualIp}`), {

@@ -1,7 +1,7 @@
 import type { Member } from "../types.ts";
 import type { NetworkModel } from "./model.ts";
 
-/** The desired state, and which of its members get connections. */
+/** The desired state, and which of its members (containers, processes and hosts with addresses in the networks) get connections. */
 export interface ServiceDirectory {
   readonly model: NetworkModel;
   /** Whether the member is ready, and its host is not lost. */
@@ -13,12 +13,12 @@ export function membersOf({ model }: ServiceDirectory, ids: Iterable<string>): M
   return [...ids].flatMap((id) => model.members.get(id) ?? []);
 }
 
-/** Whether the member stands by, and its host is not lost. */
+/** Whether the member is a fallback (`Member.standby`) whose host is not lost. */
 export function isStandby({ isReady }: ServiceDirectory, member: Member): boolean {
   return member.standby === true && isReady({ ...member, ready: true });
 }
 
-/** The members to which the names and virtual IPs of a service lead: the ready ones, or else those that stand by. */
+/** The members to which the names and virtual IPs of a service lead: the ready ones, or else the fallback members. */
 export function servingMembers(directory: ServiceDirectory, serviceId: string): Member[] {
   const members = membersOf(directory, directory.model.membersByService.get(serviceId));
   const ready = members.filter(directory.isReady);

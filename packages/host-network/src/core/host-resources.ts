@@ -62,7 +62,7 @@ export class HostResources {
     else this.#lostHosts.delete(host);
   }
 
-  /** Keeps the members' numbers that an earlier process assigned. */
+  /** Adopts the load balancer indexes that an earlier process assigned to members. */
   adopt(found: Iterable<Resource>): void {
     this.#adopted = arrangementsOf(found);
   }
@@ -82,7 +82,7 @@ export class HostResources {
     const directory = { model: this.#model, isReady: (member: Member) => this.isReady(member) };
     const serving = servingMembers(directory, id);
     const ready = serving.filter(directory.isReady);
-    // Members that stand by get nothing from outside: no published port, and no virtual IP of a network that only routes.
+    // Fallback members get no external traffic: none through a published port, or a virtual IP of a routing-only network.
     const isInner = (networkId: string, balancer: string): boolean =>
       balancer.startsWith("vip-") && this.#model.networks.get(networkId)?.routingOnly !== true;
     const wanted = serviceResources(service, {
@@ -114,10 +114,10 @@ function arrange(previous: readonly string[], wanted: ReadonlySet<string>): stri
   return Array.from(wanted, (_, index) => kept[index] ?? rest.next().value ?? "");
 }
 
-/** The addresses of members by load balancer, ordered by their numbers. */
+/** The addresses of members by load balancer, ordered by their indexes in it. */
 type Arrangements = ReadonlyMap<string, readonly string[]>;
 
-/** Reads the members' numbers from existing resources. */
+/** Reads the members' load balancer indexes from existing resources. */
 function arrangementsOf(resources: Iterable<Resource>): Arrangements {
   const arrangements = new Map<string, string[]>();
   for (const resource of resources) {

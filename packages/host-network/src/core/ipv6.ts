@@ -66,7 +66,7 @@ export interface AddressMapping {
   toIpv4(address: bigint): string | undefined;
 }
 
-/** `undefined` if the network has no IPv6. */
+/** Returns the mapping between a network's IPv4 and IPv6 addresses, or `undefined` if it has no IPv6. */
 export function mappingOf({ subnet, ipv6Subnet }: OverlayNetwork): AddressMapping | undefined {
   if (ipv6Subnet === undefined) return undefined;
   const [four, six] = [parseSubnet(subnet), parseIpv6Subnet(ipv6Subnet)];

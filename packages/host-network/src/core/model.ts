@@ -144,7 +144,7 @@ export class NetworkModel {
   }
 }
 
-/** Names ignore case. */
+/** The index key of a DNS name in a network. Names are case-insensitive. */
 export function nameKey(networkId: string, name: string): string {
   return `${networkId} ${name.toLowerCase()}`;
 }

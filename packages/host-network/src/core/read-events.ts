@@ -41,10 +41,10 @@ export function classifyLinkEvent(
   if (address !== undefined) return isWanted(`address ${device} ${address}`) ? "all" : undefined;
   const [, deleted, name, flags = "", queue] =
     /^(Deleted )?\d+: ([^:@]+)\S* <(\S*)>(?: mtu \d+ qdisc (\S+))?/.exec(line) ?? [];
-  // A new device is down too, but has no queue yet.
+  // A new device is down too, but its qdisc is still `noop`.
   const isDown = queue !== undefined && queue !== "noop" && !flags.split(",").includes("UP");
   if (deleted === undefined && !isDown) {
-    // A port gets an alias when it is set up. A container that starts again has a new one.
+    // A bridge port gets an alias when this package sets it up. A restarted container has a new port without one.
     const [, bridge] = / master (\S+)/.exec(line) ?? [];
     const isNewPort =
       queue !== undefined && flags.includes("LOWER_UP") && !line.includes(" alias ");

@@ -101,7 +101,7 @@ function resolveIpv6Address(
   return { kind: "not-ours" };
 }
 
-/** `undefined` if the network does not have this name. */
+/** Resolves a name to its IPv4 addresses in one network. Returns `undefined` if the network does not have the name. */
 function addressesOf(
   directory: ServiceDirectory,
   networkId: string,
@@ -132,7 +132,7 @@ function addressesOfService(directory: ServiceDirectory, networkId: string, id: 
 
 /**
  * Resolves a name for a replica that itself has this name. Its own address comes first, so that it can listen on the name, and check its own
- * health. The others that have the name follow, since clusters find their members so. `undefined` if it does not have the name.
+ * health. The others that have the name follow, since clusters discover their members this way. `undefined` if it does not have the name.
  */
 function addressesForReplica(
   directory: ServiceDirectory,

@@ -166,7 +166,7 @@ export function differsInMtu(before: Resource | undefined, after: Resource | und
 export interface ServiceContext {
   readonly config: HostConfig;
   readonly networks: ReadonlyMap<string, OverlayNetwork>;
-  /** Returns the addresses of the members that get its connections, ordered by their numbers. */
+  /** Returns the addresses of the members that get a load balancer's connections, ordered by their indexes in it. */
   readonly targets: (networkId: string, balancer: string) => readonly string[];
   /**
    * The addresses at which other programs listen on the port; `0.0.0.0` and `::` stand for all of their family. Their

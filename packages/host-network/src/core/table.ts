@@ -68,11 +68,11 @@ export type Ipv4Set = (typeof SETS)[number] extends `${string} ${infer Name} {${
   ? Name
   : never;
 
-/** No other program listens at the destination. */
+/** An nftables match: no other program listens at the packet's destination. */
 const NOT_TAKEN = "ip daddr . meta l4proto . th dport != @taken";
 
 /**
- * A replica sees another one's own address, also through a virtual IP: clusters such as Redis call that address back. The replies
+ * Skips source NAT between replicas, even through a virtual IP: clusters such as Redis connect back to the source address. The replies
  * are then bridged, and only br_netfilter translates them. With that module the first packet is bridged too, so it has no input device.
  */
 const KEEP_SOURCE_OF_REPLICAS =
@@ -84,7 +84,7 @@ const KEEP_SOURCE_OF_REPLICAS =
  */
 const SHOW_VIRTUAL_IP_TO_SIBLINGS = `meta l4proto tcp ${NUMBER} set ip daddr map @sibling_groups snat to ip saddr . ${NUMBER} map @sibling_sources`;
 
-/** The first packet of a connection has the number of its member as its priority. */
+/** Returns the rule that resets the priority of a connection's first packet, where the load balancer stored the index of the chosen member. */
 export function resetPriority(): string {
   return `ct mark & ${CONNECTION_MARK} == ${CONNECTION_MARK} ${NUMBER} set none`;
 }

@@ -33,7 +33,7 @@ export async function runNameStandIn([file = "", fd]: readonly string[]): Promis
     const server = new NameServer({ model, isReady: ({ ready }) => ready }, forwarder);
     const taken = await server.resume(fd === undefined ? { port } : { fd: Number(fd) });
     await replaced;
-    // A client that keeps its socket would be sent to this port forever.
+    // Delete the conntrack entries, or a client that reuses its socket would be redirected to this port forever.
     const flows = `-D -p udp --orig-port-dst 53 --reply-src 127.0.0.1 --reply-port-src ${taken}`;
     await createHostSystem().run("conntrack", flows.split(" "));
     await server.close();

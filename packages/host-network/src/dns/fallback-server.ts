@@ -7,7 +7,7 @@ import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
 import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
 import { writeNames } from "./names-file.ts";
 
-/** Starts the program when its input closes, which also happens if this process is killed. A line of input ends it. */
+/** A shell script that runs the program when stdin closes, which also happens if this process is killed. A line on stdin makes it exit without running the program. */
 const WHEN_INPUT_ENDS = 'read -r _ || exec "$@"';
 
 const SOCKET_FD = 3;

@@ -18,7 +18,7 @@ export class Forwarder {
     this.#servers = servers;
   }
 
-  /** `undefined` if no server had such a response, or if too many queries are in progress. */
+  /** Forwards a query. Resolves to `undefined` if no server gave a usable response, or if too many queries are in progress. */
   async ask(
     query: Buffer,
     transport: "tcp" | "udp",

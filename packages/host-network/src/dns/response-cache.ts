@@ -32,7 +32,7 @@ export class ResponseCache {
     return copy;
   }
 
-  /** Takes a response of `encodeAnswer`. A truncated one is not kept, because it lacks some addresses. */
+  /** Caches a response from `encodeAnswer`. A truncated one is not kept, because it lacks some addresses. */
   put(client: string, query: Buffer, response: Buffer): void {
     const isTruncated = (response.readUInt8(2) & 0x02) !== 0;
     if (isTruncated || query.length > DNS_DATAGRAM_BYTES_MAX) return;

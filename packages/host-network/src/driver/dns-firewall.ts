@@ -17,7 +17,7 @@ interface Chain {
  */
 export class DnsFirewall {
   readonly #parts: Parts;
-  /** Each is logged once. */
+  /** The last failures, so that each is logged only once. */
   #failures: readonly string[] = [];
 
   constructor(parts: Parts) {
@@ -43,7 +43,7 @@ export class DnsFirewall {
     return `${this.#parts.config.table}-dns`;
   }
 
-  /** Also for ufw, and for the legacy variant. */
+  /** Adds or removes the iptables rule. This also covers ufw and iptables-legacy. */
   async #setIptables(isWanted: boolean): Promise<string[]> {
     const { system, config } = this.#parts;
     const { output } = await system.run("iptables", ["-w", "-S", "INPUT"]);

@@ -41,12 +41,12 @@ export class DriftMonitor {
     for (const monitor of MONITORS) {
       if (this.#running.has(monitor)) continue;
       this.#start(monitor);
-      // It misses the events of its first moments. At boot, an Engine may set up its firewall just then.
+      // A monitor misses events while it starts, so schedule a check. At boot, the Docker Engine may be setting up its firewall just then.
       this.#report("host");
     }
   }
 
-  /** Ends the monitors that have grown, until `start`. `nft` keeps every element that it has seen in memory. */
+  /** Stops the monitors whose output has exceeded the limit, until the next `start`. This frees memory: `nft` keeps every element that it has seen. */
   stopGrown(): void {
     for (const monitor of this.#grown) {
       this.#running.get(monitor)?.close();

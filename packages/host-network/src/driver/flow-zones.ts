@@ -10,7 +10,7 @@ const FIRST_ZONE = 0xf100;
 const ZONES = 256;
 
 /**
- * Moves UDP flows to other members without losing replies: flows beyond the limit stay where they are.
+ * Moves UDP flows to other members without losing replies: flows beyond `MOVED_FLOWS_MAX` stay where they are.
  *
  * A flow stays with its member (the backend) as long as its conntrack entry exists. But without the entry, the member's replies are
  * not translated back. So the entry stays, and the client's next datagrams are put into another conntrack zone. There

@@ -65,9 +65,9 @@ export class HostNetworkDriver implements HostNetwork {
   #reported = "[[],[]]";
   #cancelRetry: (() => void) | undefined;
   #cancelTimer: () => void = () => undefined;
-  /** Before there is a state, nothing on the host may be removed. */
+  /** Whether a desired state has been applied. Until then, nothing on the host may be removed. */
   #hasState = false;
-  /** Before the first change, a round would remove the networks of the earlier process. */
+  /** Whether a change has been requested. Until then, reconciling would remove the earlier process's networks. */
   #hasChange = false;
   #closing: Promise<void> | undefined;
 
@@ -263,7 +263,7 @@ export class HostNetworkDriver implements HostNetwork {
     this.#hasState = true;
     this.#names.forgetResponses();
     const hasNetworks = this.#model.networks.size > 0;
-    // Not before there is a state. Until then, the fallback DNS server or another host responds.
+    // Start the DNS server only once there is a state. Until then, the fallback DNS server or another host responds.
     if (hasNetworks) this.#kernel.dnsPort = await this.#names.listen(DNS_PORT_PREFERRED);
     if (hasNetworks) this.#watch.start();
     else this.#watch.stop();
@@ -329,7 +329,7 @@ export class HostNetworkDriver implements HostNetwork {
         if (damage === "none" || damage === "all") this.#ports.checkShared();
         if (damage === "host") this.#reconciler.expectHostDifferences();
         if (damage === "all") {
-          // The round starts them again, and then finds what they have missed.
+          // The next reconciliation restarts the monitors, and its full comparison finds any changes that they missed.
           this.#watch.stopGrown();
           this.#reconciler.expectDifferences();
         } else if (damage !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);

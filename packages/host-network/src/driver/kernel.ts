@@ -110,7 +110,7 @@ export class Kernel {
    * Also replaces an `nft` that has grown, because it keeps every command in memory. Its tables end with it.
    */
   async holdTranslation(): Promise<void> {
-    // The call rejects when the program has ended.
+    // `quit` makes `nft` exit, so this call is expected to reject.
     if (this.#nft.chars > NFT_INPUT_CHARS_MAX)
       await this.#nft.send(["quit"]).catch(() => undefined);
     for (const { family, table } of this.#tables) {

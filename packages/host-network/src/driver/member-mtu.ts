@@ -61,7 +61,7 @@ export class MemberMtus {
     this.#hasChanged = false;
     this.#aligned = this.#mtusOf(this.#networks.values());
     let failures: string[] = [];
-    // Members start and end meanwhile.
+    // Retry, because members may start and stop during an attempt.
     for (let attempt = 0; attempt < ATTEMPTS_MAX && this.#aligned.size > 0; attempt++) {
       failures = await alignOnce(this.#parts.system, this.#aligned);
       if (failures.length === 0) break;
@@ -82,7 +82,7 @@ function isWrong({ master = "", mtu }: ListedLink, mtus: ReadonlyMap<string, num
   return (mtus.get(master) ?? mtu) !== mtu;
 }
 
-/** Returns the errors. */
+/** Makes one attempt to set the MTU of all members. Returns the errors. */
 async function alignOnce(system: HostSystem, mtus: ReadonlyMap<string, number>): Promise<string[]> {
   const links = await listJson<Link[]>(system, "ip", "-j link show type veth");
   const wrong = (links ?? []).filter((link) => isWrong(link, mtus));
@@ -97,7 +97,7 @@ async function alignOnce(system: HostSystem, mtus: ReadonlyMap<string, number>):
   return failures;
 }
 
-/** The port on the bridge is last: while it differs, the next call tries again. */
+/** Sets the MTU on both ends of a member's veth pair. The bridge port comes last, so that after a failure it still differs and the next call retries. */
 async function setMtu(
   system: HostSystem,
   port: Link,

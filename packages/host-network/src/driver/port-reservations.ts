@@ -5,7 +5,7 @@ import type { PublishedPort } from "../types.ts";
 
 type Port = Pick<PublishedPort, "protocol" | "publishedPort">;
 
-/** Such as `53/udp`. */
+/** Formats a port, such as `53/udp`. */
 export function nameOf({ protocol, publishedPort }: Port): string {
   return `${publishedPort}/${protocol}`;
 }

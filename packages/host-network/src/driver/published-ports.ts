@@ -12,7 +12,7 @@ import { runInSlices } from "./run-in-slices.ts";
 
 type Parts = Pick<HostNetworkParts, "system" | "logger">;
 
-/** A port that could not be reserved. It is served at all addresses but these. */
+/** A port that could not be reserved. It is served at all addresses except `addresses`, where another program listens. */
 interface SharedPort {
   readonly serviceId: string;
   readonly port: PublishedPort;
@@ -74,7 +74,7 @@ export class PublishedPorts {
       for (const port of missing) {
         const name = nameOf(port);
         const withIpv6 = this.#model.networks.get(port.networkId)?.ipv6Subnet !== undefined;
-        // Only a port that was free at the last check too. A program that restarts must get its address back.
+        // Reserve the port only if it was also free at the last check, so that a program that is restarting gets its address back.
         const seemsFree = (this.#shared.get(name)?.addresses.length ?? 0) === 0;
         if (seemsFree && (await this.#reservations.reserve(port, { withIpv6 }))) {
           this.#shared.delete(name);

@@ -123,7 +123,7 @@ export class Reconciler {
     const left = await this.#parts.kernel.peekTable();
     adoptForwarding(this.#parts, "ip", left);
     this.#ipv6.adopt(left);
-    // That process may have ended between a change of rules and the change of flows.
+    // The earlier process may have exited after changing the rules, but before cleaning up the conntrack entries.
     this.#wereRulesMissing = left.length > 0;
     return left;
   }

@@ -28,13 +28,13 @@ export async function setReturnPath(
   const links = await run(["ip", "-o", "addr", "show", "to", address]);
   const [, device = ""] = links.split(/\s+/);
   await run(["nft", "-f", "-"], rulesOf(device, subnet));
-  // The mark is lost when the member's namespace forgets the connection.
+  // Extend the conntrack timeout in the member's namespace too, because the mark is lost when the entry expires.
   await run(["sh", "-c", `echo ${HALF_CLOSED_SECONDS} >/proc/sys/${HALF_CLOSED_SETTING}`]);
   // Replies must leave through this device, and those of UDP must get its address.
   await run(["ip", "route", "replace", "default", "via", gateway, "dev", device]);
 }
 
-/** The mark is the end of the sender's MAC address, which is that host's IPv4 address in the network. */
+/** Returns the nftables rules for a member's namespace. They mark each connection with the last four bytes of the sender's MAC address, which are that host's IPv4 address in the network. */
 function rulesOf(device: string, subnet: string): string {
   return `
 table netdev ${TABLE}

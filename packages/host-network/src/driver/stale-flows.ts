@@ -15,7 +15,7 @@ export interface FlowCleanerParts
 
 interface Pass {
   readonly removed: Set<string>;
-  /** Those of them whose host is lost. */
+  /** The addresses in `removed` whose host is lost. */
   readonly lost: Set<string>;
   readonly done: Promise<void>;
 }

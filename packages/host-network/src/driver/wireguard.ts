@@ -50,7 +50,7 @@ export class WireGuard {
   readonly #system: HostSystem;
   readonly #config: HostConfig;
   readonly #privateKey: string;
-  /** The endpoints as written. WireGuard replaces them by the source address of a peer's packets, which is no damage. */
+  /** The endpoints as written. WireGuard replaces them by the source address of a peer's packets, which does not count as drift. */
   readonly #endpoints = new Map<string, string>();
 
   constructor(system: HostSystem, config: HostConfig, privateKey: string) {
@@ -126,7 +126,7 @@ export class WireGuard {
     this.#endpoints.clear();
     const { exitCode } = await this.#system.run("ip", ["link", "add", name, "type", "wireguard"]);
     if (exitCode === 0) return;
-    // It continues in the background until its device is deleted. In its own session it gets no signals for this process.
+    // `wireguard-go` runs in the background until its device is deleted. In its own session it gets no signals for this process.
     // With LOG_LEVEL it would keep this process's pipes open.
     await this.#run("env", ["-u", "LOG_LEVEL", "setsid", "wireguard-go", name]);
   }

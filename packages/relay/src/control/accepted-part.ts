@@ -15,7 +15,7 @@ import { CERTIFICATES_MAX, LISTENERS_MAX, PEERS_MAX, ROUTES_MAX, TARGETS_MAX } f
 import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
 
-/** A change without its invalid items, and without new ones beyond a limit. `refusal` is the reason for the first. */
+/** Filters a change: drops invalid items, and new items that would exceed a limit. `refusal` gives the reason for one of the dropped items. */
 export async function acceptedPart(
   wanted: RelayChange,
   model: Model,

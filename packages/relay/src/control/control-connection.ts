@@ -49,7 +49,7 @@ export class ControlConnection {
     });
   }
 
-  /** Checks the relay's first process until the connection ends. */
+  /** Monitors the relay's primary process until the connection closes, and kills the relay if it is frozen. */
   watch(pid: number): void {
     const stopChecks = watchProcess({
       ping: () =>

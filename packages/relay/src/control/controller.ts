@@ -276,7 +276,7 @@ class Controller implements Relay {
   }
 }
 
-/** Starts the relay's first process, independent of this one, and connects to it. */
+/** Starts the relay's primary process, detached from this one, and connects to it. */
 async function startRelay(settings: RelaySettings): Promise<ControlConnection> {
   const { directory, command } = settings;
   // Every user who can reach the socket can redirect traffic.

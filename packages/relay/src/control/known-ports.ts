@@ -53,7 +53,7 @@ export class KnownPorts {
     this.notify();
   }
 
-  /** Forgets the listeners that the report does not have. */
+  /** Replaces the port state, forgetting the listeners that the report does not list. */
   replace({ peerPort, listeners }: PortsReport): void {
     const reported = new Set(listeners.map(({ id }) => id));
     const known = [...this.#ports.keys(), ...this.#problems.keys()];

@@ -9,13 +9,13 @@ import type {
   RelayStats,
 } from "../types.ts";
 
-/** Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: they replace an old relay. */
+/** Increases when these messages change. `hello`, `resign` and `ping` must stay as they are: a new controller needs them to replace a relay of an earlier release. */
 const MESSAGES_VERSION = 4;
 
 /** The relay's Unix socket in its directory. */
 export const SOCKET_NAME = "relay.sock";
 
-/** The first process writes its pid to this file when it has opened the socket. A frozen process cannot be asked for it. */
+/** The primary process writes its pid to this file after opening the socket, so that the controller can kill it even when it is frozen. */
 export const PID_FILE_NAME = "relay.pid";
 
 /** The file for errors of the relay's processes. */

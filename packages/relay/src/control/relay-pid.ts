@@ -32,13 +32,13 @@ function pidNamespace(): string {
   try {
     return readlinkSync("/proc/self/ns/pid");
   } catch {
-    // Only Linux has them.
+    // Only Linux has PID namespaces.
     return "";
   }
 }
 
 /**
- * Kills the first process and its workers, which may be frozen too and would keep the ports. They are one process group,
+ * Kills the primary process and its workers, which may be frozen too and would keep the ports. They are one process group,
  * unless the option `command` starts the relay as a child process.
  */
 export function killRelay(pid: number): void {

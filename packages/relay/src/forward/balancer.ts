@@ -26,7 +26,7 @@ export class Balancer {
     this.tunnels = new Tunnels(model.peers, (tunnel, id) => void this.#servePeer(tunnel, id));
   }
 
-  /** Applies the change to the model, too. */
+  /** Applies a change to the model, the pools and the tunnels. */
   apply(change: RelayChange): void {
     const { peers, routes, targets } = this.#model;
     for (const { id, pool, holdMs = 0 } of change.routes?.put ?? []) {
@@ -102,7 +102,7 @@ export class Balancer {
     const deadlineMs = performance.now() + timeoutMs;
     const reused = this.tunnels.takeIdle(peer)?.open(id, protocol);
     if (reused !== undefined && (await isOpened(reused, timeoutMs))) return reused;
-    // An unused tunnel may have been closed by a peer that works. A refusal is final.
+    // A healthy peer may have closed an idle tunnel, so retry on a new one. An explicit refusal is final.
     const leftMs = deadlineMs - performance.now();
     const { address: peerAddress, lost = false } = this.#model.peers.get(peer) ?? {};
     if (reused?.isBroken === false || leftMs <= 0 || lost || !peerAddress) return causeOf(reused);
@@ -129,7 +129,7 @@ async function reach(
 
 function isRunning(pid: number): boolean {
   try {
-    // Sends no signal.
+    // Signal 0 only tests whether the process exists.
     return process.kill(pid, 0);
   } catch (error) {
     return (error as NodeJS.ErrnoException).code !== "ESRCH";

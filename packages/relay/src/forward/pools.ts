@@ -28,7 +28,7 @@ export class Pools {
     this.#peers = peers;
   }
 
-  /** `target` is `undefined` if it was removed. */
+  /** Adds, updates or removes a target. `target` is `undefined` if it was removed. */
   update(id: string, target: Target | undefined): void {
     const entry = this.#entries.get(id);
     if (entry !== undefined && target?.ready === true && keyOf(entry.target) === keyOf(target)) {
@@ -59,7 +59,7 @@ export class Pools {
     return target?.pool === name.pool && this.#isReachable(target);
   }
 
-  /** Whether the pool has a reachable target that is not one of these objects. */
+  /** Whether the pool has a reachable target that is not in `tried`, compared by object identity. */
   hasTarget(name: PoolName, tried: readonly Target[]): boolean {
     return (this.#pools.get(keyOf(name))?.entries ?? []).some(
       ({ target }) => !tried.includes(target) && this.#isReachable(target),
@@ -103,7 +103,7 @@ export class Pools {
     this.#entries.set(target.id, entry);
   }
 
-  /** The last entry takes the place of the removed one. */
+  /** Removes an entry in constant time, by moving the pool's last entry into its position. */
   #remove({ target, position }: Entry): void {
     this.#entries.delete(target.id);
     const entries = this.#pools.get(keyOf(target))?.entries ?? [];

@@ -46,7 +46,7 @@ export class SocketStream extends Stream {
 
   protected override end(): void {
     const { socket } = this;
-    // Closing sends the end too, with one system call less.
+    // Closing also sends the FIN, and saves a system call.
     if (socket.readableEnded && socket.writableLength === 0) socket.destroy();
     else socket.end();
   }

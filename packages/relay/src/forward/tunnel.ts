@@ -109,7 +109,7 @@ export class Tunnel {
   }
 }
 
-/** The connection or flow that a tunnel carries at present. */
+/** The connection or flow that a tunnel currently carries. */
 export class TunnelStream extends Stream {
   readonly protocol: Protocol;
   readonly #tunnel: Tunnel;

@@ -16,7 +16,7 @@ import { Tunnel } from "./tunnel.ts";
 /** The tunnels with one peer. */
 interface PeerTunnels {
   readonly all: Set<Tunnel>;
-  /** Dialed ones that are not in use, the one used last at the end. */
+  /** Idle outgoing tunnels, the most recently used one last. */
   readonly idle: { readonly tunnel: Tunnel; readonly sinceMs: number }[];
 }
 
@@ -97,7 +97,7 @@ export class Tunnels {
     for (const { socket } of this.#byPeer.get(peerId)?.all ?? []) socket.destroy();
   }
 
-  /** Closes the unused tunnels, now and from now on. Accepted ones too: only the successor learns of new targets. */
+  /** Closes idle tunnels, now and whenever one becomes idle. That includes incoming ones, because only the relay that replaces this one learns of new targets. */
   retire(): void {
     this.#isKeeping = false;
     for (const { all } of this.#byPeer.values())

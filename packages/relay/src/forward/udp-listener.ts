@@ -7,7 +7,7 @@ import { DatagramStream } from "./datagram-stream.ts";
 /** The flows of all listeners. */
 export class UdpFlowTable {
   readonly #max: number;
-  /** The one whose client has been silent longest comes first. */
+  /** The flows, least recently used first. */
   readonly #all = new Set<ClientFlow>();
 
   constructor(max: number) {

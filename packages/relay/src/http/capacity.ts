@@ -18,7 +18,7 @@ import { memoryBytes, readKernelFile } from "../memory.ts";
 export class Capacity {
   /** The processes of the relay, which share the memory. */
   processes = 1;
-  /** Connections of all kinds. It is lower while the process is short of memory. */
+  /** The current limit on connections of all kinds. It is lowered while the process is short of memory. */
   sockets: number = CONNECTIONS_MAX;
   readonly #memoryBytes = memoryBytes();
   readonly #files = Number(
@@ -60,7 +60,7 @@ export class Capacity {
       this.sockets = Math.max(CONNECTIONS_MIN, Math.min(this.sockets, open) * FULL_SHARE);
       this.#reachedBytes = usedBytes;
     } else if (usedBytes > allowed && !isLowered) this.sockets = Math.max(CONNECTIONS_MIN, open);
-    // The gap is larger than the garbage between two collections.
+    // The margin exceeds the garbage that accumulates between two collections, so the limit does not flap.
     else if (usedBytes < allowed - limit / 8) this.sockets = CONNECTIONS_MAX;
   }
 

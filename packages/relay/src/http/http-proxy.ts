@@ -103,7 +103,7 @@ export class HttpProxy {
   closeIdle(count: number): number {
     const idle = [...this.#clients].filter(({ idleMs }) => idleMs > TICK_MS);
     const longest = idle.sort((a, b) => b.idleMs - a.idleMs).slice(0, count);
-    // The others are about to end.
+    // Connections that are already closing need no action.
     const open = longest.filter(({ isClosing }) => !isClosing);
     for (const client of open) client.closeIdle();
     return open.length;
@@ -144,7 +144,7 @@ export class HttpProxy {
     const forget = (): void => {
       clearTimeout(timer);
       socket.off("close", forget);
-      // The next connection with the same ends may come before the event `close`.
+      // A new connection with the same addresses and ports may arrive before this one's `close` event.
       if (this.#handshakes.get(ends) === finish) this.#handshakes.delete(ends);
     };
     const finish = (secure: TLSSocket): void => {
@@ -155,7 +155,7 @@ export class HttpProxy {
     startTls(this.#tls, socket.on("close", forget));
   }
 
-  /** Without TLS, only the first bytes tell the version. Clients of gRPC start with HTTP/2. */
+  /** Accepts a connection without TLS. There is no ALPN, so the HTTP version is detected from the first bytes. gRPC clients start with HTTP/2. */
   #acceptPlain(client: Client): void {
     const { socket } = client;
     socket.once("data", (first: Buffer) => {

@@ -11,7 +11,7 @@ import type { Workers } from "./workers.ts";
 
 interface OpenPort {
   readonly listener: Listener;
-  /** By address: that of the listener, or single addresses in place of all. */
+  /** The sockets by bound address: either the listener's address, or individual addresses instead of a wildcard address. */
   readonly sockets: Map<string, Server | Socket>;
   readonly port: number;
 }
@@ -22,7 +22,7 @@ export class ListenerPorts {
   readonly #workers: Workers;
   readonly #open = new Map<string, OpenPort>();
   readonly #problems = new Map<string, RelayProblem>();
-  /** Ids of the listeners that are open at single addresses. */
+  /** IDs of the listeners that are bound to individual addresses instead of their wildcard address. */
   readonly #spread = new Set<string>();
   /** Ports that a former relay had chosen. */
   readonly #preferred = new Map<string, number | undefined>();
@@ -115,10 +115,7 @@ export class ListenerPorts {
     }
   }
 
-  /**
-   * Opens a port that is taken at some addresses at each of the others. It stays that way when the other program ends, so
-   * that this one can start again.
-   */
+  /** Binds a port on each free address individually, because another program uses it on some addresses. The relay does not return to the wildcard address when that program exits. */
   async #bindEach(listener: Listener, addresses: readonly string[]): Promise<void> {
     const { id, port, ipv6Only = false } = listener;
     const hosts = singleAddressesOf(listener, addresses);

@@ -22,7 +22,7 @@ import { createLoadMeter } from "./load-meter.ts";
 import { ListenerPorts } from "./ports.ts";
 import { Workers } from "./workers.ts";
 
-/** The first process of a relay. It talks to the controller, opens the ports, starts workers, and forwards traffic. */
+/** Runs the primary process of a relay. It talks to the controller, opens the ports, starts workers, and forwards traffic. */
 export function runPrimary(settings: RelaySettings): void {
   tuneProcess(settings);
   new Primary(settings).start();
@@ -150,7 +150,7 @@ class Primary {
     await this.#enqueue(async () => {
       if (!this.#isRetired) await this.#updatePorts(this.#ports.failedIds);
     });
-    // A frozen worker must not delay the rest.
+    // Not awaited: a frozen worker must not delay the remaining maintenance.
     void this.#gatherReports();
     if (await this.#needsWorker()) await this.#addWorker();
     const isIncomplete = this.#workers.size + 1 < this.#settings.processesMin;

@@ -154,7 +154,7 @@ test("a target that is slow to accept connections gets no further held requests"
   const replies = Array.from({ length: 30 }, () => askOn(session));
   await untilHeld(proxy, 30);
   proxy.apply({ targets: { put: [target("t1", await saying("new"))] } });
-  // The connections have begun. They cannot open before the next turn of the event loop.
+  // The connections have begun. They cannot open before the next event-loop iteration.
   await Promise.resolve();
   vi.advanceTimersByTime(5_000);
   expect(statsOf(proxy)?.held).toBe(30 - limits.RELEASED_AT_FIRST);

@@ -41,7 +41,7 @@ export interface MapInput {
 }
 
 /**
- * Model of a map: a register per key. The empty string means that the key does not exist; to delete a key, write it.
+ * Model of a map: a register per key. The empty string means that the key does not exist; writing the empty string is the same as deleting the key.
  */
 export function mapModel(): SequentialModel<string, MapInput, RegisterOutput> {
   return {

@@ -29,7 +29,7 @@ export interface AcmeClient {
     readonly termsUrl: string | undefined;
     readonly needsExternalAccount: boolean;
   }>;
-  /** Accepts the terms, and creates the account of the key or updates its address. Resolves to the account's URL. */
+  /** Accepts the terms, and creates the account of the key or updates its email address. Resolves to the account's URL. */
   register(registration?: Registration): Promise<string>;
   /**
    * Creates an order, and resolves to its URL. Store the URL with the key before you continue.

@@ -77,7 +77,7 @@ async function authorize(
   }
   await session.post(challengeUrl, {}).catch(async (error: unknown) => {
     if (!(error instanceof AcmeError) || error.code !== "refused") throw error;
-    // Another process has started it. The validation is under way (409), or has just ended.
+    // Another process has started the challenge. The validation is under way (409), or has just ended.
     if (error.status !== 409 && (await pendingChallenge(session, url)) !== undefined) throw error;
   });
   session.cache.putStarted(challengeUrl);

@@ -123,7 +123,7 @@ function errorOf({ status, headers, fields }: Reply): AcmeError {
   // With status 503, the server is busy. That is no limit of the account or the name.
   if ((type === "rateLimited" && status !== 503) || status === 429)
     return new AcmeError("rate-limited", message, details);
-  // A refusal without a type may come from a proxy on the way, and says nothing about the order.
+  // An error without an ACME problem type may come from an intermediate proxy, and says nothing about the order.
   const isRefusal = status < 500 && (status === 404 || (type !== "" && type !== "badNonce"));
   return new AcmeError(isRefusal ? "refused" : "unavailable", message, details);
 }

@@ -83,7 +83,7 @@ export function hostsExtension(hosts: readonly string[]): Buffer {
 
 function bytesOf(address: string): Buffer {
   if (isIPv4(address)) return Buffer.from(address.split(".").map(Number));
-  // A URL has only hexadecimal groups.
+  // The URL parser normalizes an IPv6 address to hexadecimal groups, even one that ends in dotted IPv4.
   const [head = "", tail = ""] = new URL(`http://[${address}]`).hostname
     .slice(1, -1)
     .split("::")

@@ -41,7 +41,7 @@ export function answer(status: number, body: unknown, headers = {}): AcmeAnswer 
 
 /**
  * An authority that behaves as Boulder, the server of Let's Encrypt, where Pebble differs. It checks nonces, but no
- * signature. A test ends validations and finalizations by hand.
+ * signature. A test completes validations and finalizations manually.
  */
 export class StrictAuthority {
   readonly orders: Order[] = [];

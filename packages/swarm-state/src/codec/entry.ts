@@ -9,10 +9,7 @@ import { isPlain, type Schema, ShapeError } from "../schema/schema.ts";
 import type { ChangeEvent, UserAction } from "../store.ts";
 import { isCompact, type LoggedChange } from "./logged-change.ts";
 
-/**
- * First byte of an entry: its format. Version 2 has changes that leave out what every manager has; see {@link
- * LoggedChange}. Earlier releases refuse it, so it is written only when all managers understand it.
- */
+/** First byte of an entry: its format. Format 2 has compact changes, which omit data that every manager already stores; see {@link LoggedChange}. Earlier releases reject it, so it is written only when all managers understand it. */
 const WHOLE_OBJECTS = 1;
 const COMPACT = 2;
 
@@ -113,7 +110,7 @@ function isTexts(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
-/** The time of an entry's last change, after a change at `beforeUs`. Without a time, the token is the best estimate. */
+/** The time of an entry's last change, always after `beforeUs`. Entries of earlier releases have no time, so it is estimated from their token. */
 export function timeOf(entry: LogEntry, beforeUs: number): number {
   return Math.max(entry.timeUs ?? entry.token * 1_000, beforeUs + eventCount(entry));
 }

@@ -74,7 +74,7 @@ export function changedObject(
     const { kind, id, set, unset = [] } = change;
     const stored = tables.of(kind).get(id);
     if (stored === undefined) throw new ShapeError(`change: no ${kind} ${id}`);
-    // The stored id is in memory already, and its hash is known.
+    // Reuse the stored ID string: it is already in memory, and V8 has cached its hash.
     const changed: Record<string, unknown> = { ...stored, ...set, kind, id: stored.id };
     for (const field of unset) changed[field] = undefined;
     return changed;
@@ -114,6 +114,6 @@ function fieldsOf(object: object): Values {
 
 /** Omits the version, which is the log index and so unknown when the entry is written. */
 function withoutVersion(object: Values): Values {
-  // JSON leaves it out. `delete` would make the object slow to copy.
+  // JSON omits undefined fields. `delete` would make the object slow to copy.
   return { ...object, version: undefined };
 }

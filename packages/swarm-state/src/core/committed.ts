@@ -87,7 +87,7 @@ export class CommittedState<O extends CoreObject, P extends object> {
       );
     this.tables = tables;
     this.#hashSum = hashSum;
-    // Their tables do not change any more.
+    // The captures refer to the replaced tables, which no longer change.
     this.#captures.clear();
     this.index = index;
     this.writtenAtMs = writtenAtMs;

@@ -19,12 +19,12 @@ export interface CoreChange<O> {
 export interface Indexing<O> {
   /** All results of `indexEntry` under which the object is found, without duplicates. */
   readonly entriesOf: (object: O) => readonly string[];
-  /** The entries of two versions of an object. It may leave out those that both have. */
+  /** Returns the index entries of two versions of an object. It may omit entries that both share. */
   readonly entriesToCompare: (
     before: O,
     after: O,
   ) => readonly [readonly string[], readonly string[]];
-  /** A key that can also be searched by its beginning. */
+  /** Returns the object's name: a key that also supports prefix search. */
   readonly nameOf?: (object: O) => string | undefined;
   readonly createSummary?: () => Summary<O>;
 }

@@ -21,7 +21,7 @@ export interface TableReader<O> {
   keyed(index: string, key: string): IdCursor;
   /** Number of the objects with this key in the index. */
   countKeyed(index: string, key: string): number;
-  /** The keys of the {@link Summary}. May include keys that no object has any more. */
+  /** The keys of the {@link Summary}. May include stale keys. */
   summary(): IdCursor;
 }
 

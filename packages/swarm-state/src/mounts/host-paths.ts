@@ -57,7 +57,7 @@ export function hostPathsOf({ spec, service, slot, jobIteration }: VolumeUser): 
   });
 }
 
-/** The path in the name of a pin. `undefined` for a volume. */
+/** Extracts the host path from a pin name of the form `SERVICE.SLOT:PATH`. Returns `undefined` for the pin of a volume. */
 export function pathOfPin(name: string): string | undefined {
   return /^[\w.-]+:(\/.*)$/s.exec(name)?.[1];
 }

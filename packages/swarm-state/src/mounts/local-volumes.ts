@@ -40,7 +40,7 @@ function isLocalVolume(mount: Mount): boolean {
   return mount.volume?.labels?.[PIN_VOLUMES_LABEL] !== "false" && !isMountedVolume(mount);
 }
 
-/** Whether a driver has the volume's data. With the option `type`, the driver `local` mounts something too, such as NFS. */
+/** Whether a volume driver provides the volume's data. That includes the `local` driver with the `type` option, as for NFS. */
 export function isMountedVolume({ volume }: Mount): boolean {
   const { name = "", options = {} } = volume?.driver ?? {};
   return (name !== "" && name !== "local") || options["type"] !== undefined;

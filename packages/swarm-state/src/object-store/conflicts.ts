@@ -36,7 +36,7 @@ export class ConflictDetector {
   /** Whether all that the transaction has read is unchanged. */
   isCurrent({ base, layout, reads, searched }: ReadWriteSet): boolean {
     const isUnchanged = (slot: number): boolean => (this.#changedAt.get(slot) ?? 0) <= base;
-    // A writer with other indexes does not name the keys that this one reads. Then each write to the kind counts.
+    // A writer with different indexes does not list the index keys that this transaction read. In that case, any write to a searched kind is a conflict.
     const areKeysNamed = layout === this.#layout && this.#layoutSince <= base;
     return reads.every(isUnchanged) && (areKeysNamed || searched.every(isUnchanged));
   }

@@ -17,7 +17,7 @@ const HEADER = [...MAGIC, VERSION];
 
 /** A transaction in the log. */
 export interface Entry extends ReadWriteSet {
-  /** Counts from 1. */
+  /** The attempt number, starting at 1. */
   readonly attempt: number;
   readonly nowMs: number;
   /** A change without a value deletes the object. */
@@ -26,7 +26,7 @@ export interface Entry extends ReadWriteSet {
 
 /** Throws StoreError `too-large`. */
 export function encodeEntry(entry: Entry): Uint8Array {
-  // Hidden kinds do not count.
+  // The store's internal kinds, which start with `$`, do not count toward the limit.
   const { length } = entry.changes.filter(({ kind }) => !kind.startsWith("$"));
   checkSize(length, TRANSACTION_CHANGES_MAX, "changes");
   const data = encodeUtf8(JSON.stringify(entry), HEADER.length);

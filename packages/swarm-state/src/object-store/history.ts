@@ -4,7 +4,7 @@ import type { ObjectEvent } from "./store.ts";
 /** The newest events, for watches that resume. */
 export class EventHistory {
   readonly #eventsMax: number;
-  /** By a running number, from `#first`. */
+  /** The retained events by sequence number, starting at `#first`. */
   readonly #kept = new Map<number, { readonly event: ObjectEvent; readonly bytes: number }>();
   #first = 0;
   #bytes = 0;

@@ -14,7 +14,7 @@ type Issue = NonNullable<Validation<unknown>["issues"]>[number];
 
 /** Calls the user's functions of one kind, and checks what they return. `subject` names the object in errors. */
 export class KindRules {
-  /** The format of new objects. */
+  /** The format version in which new objects are stored. */
   readonly format: number;
   readonly indexNames: readonly string[];
   readonly unique: readonly string[];
@@ -52,7 +52,7 @@ export class KindRules {
     });
   }
 
-  /** Validates a value that the application did not pass, so the schema may well throw. */
+  /** Validates a value that did not come from the application. The schema may throw on such a value, which counts as invalid. */
   *tryValidate(subject: string, value: unknown): Steps<Validation<unknown>> {
     try {
       return yield* this.#validate(subject, deepCopy(value));
@@ -81,7 +81,7 @@ export class KindRules {
     );
   }
 
-  /** Converts a stored value of another format. It does so twice, to find generated values. */
+  /** Migrates a stored value from an earlier format. The migration runs twice, to detect nondeterministic results such as random IDs. */
   *migrate(subject: string, format: number, stored: unknown): Steps<unknown> {
     this.checkFormat(subject, format);
     const value = yield* this.#migrateOnce(subject, format, stored);

@@ -39,8 +39,7 @@ export interface Kind<Input, Value, Name extends string> {
    */
   readonly migrations?: readonly ((earlier: never) => unknown)[] | undefined;
   /**
-   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Otherwise
-   * the store takes them for those of a newer release, and protects them. Default: none.
+   * Fields, as in `steps.note`, and unique indexes that were removed without a migration. Unless they are listed here, the store assumes that a newer release added them, and protects them. Default: none.
    */
   readonly retired?: readonly string[] | undefined;
 }

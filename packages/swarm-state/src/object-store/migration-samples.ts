@@ -9,7 +9,7 @@ import { MIGRATION_SAMPLES, MIGRATION_SAMPLES_KEPT } from "./limits.ts";
 import type { Put, Row } from "./row.ts";
 import type { Rows } from "./view.ts";
 
-/** A hidden kind. An id names a user's kind, and the value is a list of {@link Sample}. */
+/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link Sample}. */
 export const SAMPLES = "$samples";
 
 /** Hashes of what was migrated by which code, and of the result. */
@@ -47,7 +47,7 @@ function sampleOf(row: Row, rules: KindRules): Sample {
   if (known !== undefined) return known;
   const { value } = row.shown;
   const names = [...new Set(pathsOf(value).map((path) => String(path.at(-1))))].sort();
-  // A corrected migration has another source, and an extended schema gives other fields.
+  // The key includes the migration's source code and the field names, so that a fixed migration or an extended schema is not compared with old samples.
   const key = hashOf(JSON.stringify([row.id, row.version, rules.migrationSource, names]));
   const sample = [key, hashOf(JSON.stringify(value, withSortedKeys))] as const;
   samples.set(row, sample);

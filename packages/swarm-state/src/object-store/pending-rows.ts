@@ -7,7 +7,7 @@ import type { ObjectState } from "./state.ts";
 
 /** Migrated objects whose asynchronous schema is still running. Readers wait; the log does not. */
 export class PendingRows {
-  /** Resolves when those so far are readable. Undefined if there are none. */
+  /** Resolves when all currently pending rows are readable. Undefined if none are pending. */
   ended: Promise<void> | undefined;
   readonly #catalog: Catalog;
   readonly #state: ObjectState;
@@ -19,7 +19,7 @@ export class PendingRows {
     this.#clock = clock;
   }
 
-  /** Call it after each change. It calls `publish`, in order, once the rows are ready. */
+  /** Calls `publish` once the pending rows are ready, preserving the order of calls. Call it after each change. */
   afterwards(publish: () => void): void {
     if (this.ended === undefined && this.#catalog.pending.length === 0) {
       publish();
@@ -36,7 +36,7 @@ export class PendingRows {
     this.ended = ended;
   }
 
-  /** Throws StoreError `unavailable`. */
+  /** Waits until no rows are pending. Throws StoreError `unavailable`. */
   async wait(call: LogCall): Promise<void> {
     while (this.ended !== undefined) await call.waitForSchema(this.ended);
   }

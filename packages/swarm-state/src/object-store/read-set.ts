@@ -9,12 +9,12 @@ export class ReadSet implements ReadRecorder {
   readonly slots: Set<number> = new Set<number>();
   /** See `ReadWriteSet.searched`. */
   readonly searched: Set<number> = new Set<number>();
-  /** The objects that the function has got. */
+  /** The objects that the function has read. */
   readonly rows: Set<Row> = new Set<Row>();
   /** Whether it has tried to read a write whose schema is still running. */
   isInterrupted = false;
   #last: Map<string, Row> | undefined;
-  /** The ids of such writes, by kind. */
+  /** The IDs of the written objects whose validation is still running, by kind. */
   #pending: Map<string, Set<string>> | undefined;
 
   object(kind: string, id: string): void {

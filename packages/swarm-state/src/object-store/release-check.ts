@@ -29,7 +29,7 @@ export class ReleaseCheck {
     return this.#sampleChanges().length + this.#uniqueChanges().length > 0;
   }
 
-  /** Throws StoreError `unavailable`. */
+  /** Publishes this program's missing migration samples and unique indexes. Throws StoreError `unavailable`. */
   async run(call: LogCall): Promise<void> {
     for (;;) {
       if (this.#publishing !== undefined) {

@@ -20,7 +20,7 @@ export function* checkTransforms(rewrite: Rewrite): Steps<void> {
   if (suspects.length === 0) return;
   const reparsed = yield* rules.probe(subject, source.value);
   for (const path of suspects) {
-    // Then the change follows from another field, as a slug follows from a title.
+    // If the schema leaves the stored value unchanged here, the change derives from another field, as a slug does from a title.
     if (isSame(partsAt(reparsed, path), partsAt(source.value, path))) continue;
     const what = `${subject}: the schema changes ${nameOf(path) || "the value"}, which is already its output`;
     const advice = "Pass an input of the schema, or move the transform out of the schema";

@@ -85,7 +85,7 @@ function runOnce<T>(
     if (writes.changes.some(({ type }) => type === "create")) checkObjectLimit(setup.committed);
     return { entry: entryOf(writes.changes, journal.reads, setup), outcome: { result } };
   } catch (error) {
-    // An interrupted transaction keeps its slots, and so its place in line.
+    // An interrupted transaction keeps its slots, and so its position in the queue.
     const intended = journal.reads.isInterrupted ? writes.changes : [];
     return {
       entry: { ...entryOf(intended, journal.reads, setup), changes: [] },

@@ -123,9 +123,9 @@ export class RowTransaction extends RowView {
     );
     const entries = take === undefined ? NO_ENTRIES : rules.entriesOf(`${kind} ${id}`, value);
     const row = new Row(object, object, entries);
-    // The entry names the keys that the object loses. Without indexes, it does not matter what the object was.
+    // The log entry lists the index keys that the object loses, so the write depends on the previous object. Without indexes, it does not.
     if (rules.indexNames.length > 0) this.#reads.object(kind, id);
-    // Otherwise some keys are unknown. The check follows when the writes are repeated.
+    // While validations are running, some keys are unknown. Uniqueness is then checked when the writes are replayed.
     if (this.#journal.validations.running.length === 0) {
       for (const index of rules.unique) this.#checkUnique(index, row, before);
     }

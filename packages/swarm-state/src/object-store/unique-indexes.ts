@@ -4,7 +4,7 @@ import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";
 
-/** A hidden kind. An id names a user's kind, and the value is a list of {@link Published}. */
+/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link Published}. */
 export const UNIQUE = "$unique";
 
 /** A unique index, and the newest format of a release that had it. */
@@ -12,7 +12,7 @@ type Published = readonly [index: string, format: number];
 
 const NONE: readonly never[] = [];
 
-/** The last list that had exactly a program's own indexes. It spares most writes all other work. */
+/** Caches the last published list that matched this program's unique indexes exactly, so that most writes skip the comparison. */
 const agreed = new WeakMap<KindRules, readonly Published[]>();
 
 function isAgreed(rows: Rows, kind: string, rules: KindRules): boolean {

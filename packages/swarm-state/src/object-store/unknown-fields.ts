@@ -81,7 +81,7 @@ function* findUnknown(
     const field = fields.find((path) => parents.has(path.slice(0, -1).join()));
     if (field !== undefined) return field;
   }
-  // Other fields are no valid input, for example because a transform has changed their type.
+  // The stored values of some other fields are not valid input, for example because a transform changed their type. Take those fields from the input.
   const repaired = withParts(stored, rejected, input);
   const reparsed = yield* rules.probe(subject, repaired);
   return fields.find((path) =>

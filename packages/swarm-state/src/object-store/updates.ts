@@ -99,7 +99,7 @@ export class TransactionRunner {
         attempt += 1;
       } else {
         if (isUpToDate || entry.reads.length === 0) return settle(run, state.index);
-        // The result or the error may follow from an old state, and no entry would show that.
+        // The result or error may be based on stale state. A read-only transaction has no log entry whose conflict would reveal that, so catch up first.
         await call.read();
         isUpToDate = true;
       }

@@ -104,7 +104,7 @@ export class RowView {
     if (!isIndexKey(key)) throw wrongArgument("a key", "a string, a number or a boolean", key);
     this.#recorder?.key(kind, index, String(key));
     const table = this.#rows.tables.of(kind);
-    // That object may have the key, and an incomplete response would look like a complete one.
+    // An object that could not be indexed may have this key. Fail, because an incomplete result would look complete.
     const failure = table.get(table.keyed(...UNINDEXED).after("") ?? "")?.failure;
     if (failure !== undefined) throw failure;
     return table;

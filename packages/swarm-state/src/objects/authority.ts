@@ -97,7 +97,7 @@ export interface SwarmKeys {
   readonly unlock?: string | undefined;
   /** The secret of earlier releases in base64. Present during the upgrade. */
   readonly sharedSecret?: string | undefined;
-  /** Signs the certificates of the managers' ports for users, and nothing else. Both are PEM. Absent before the first user. */
+  /** The CA that signs only the server certificates of the managers' user-facing ports. Both fields are PEM. Absent until the first user is created. */
   readonly userAuthority?: { readonly certificate: string; readonly key: string } | undefined;
 }
 
@@ -105,7 +105,7 @@ export interface SwarmKeys {
 export interface IssuedCertificate {
   /** SHA-256 of the public key, in hexadecimal digits. */
   readonly keyHash: string;
-  /** The key that requested the certificate. It still counts, because the node may not have received the response. */
+  /** The key that requested the certificate. It is still accepted, because the node may not have received the response. */
   readonly previousKeyHash?: string | undefined;
   /** Start of the certificate's validity, in Unix milliseconds. */
   readonly notBeforeMs: number;

@@ -48,7 +48,7 @@ export interface CertificateProblem {
    */
   readonly cause: (typeof CAUSES)[number];
   readonly message: string;
-  /** Whether the leader could not fetch a challenge itself. As soon as it can, it orders without further delay. */
+  /** Whether the leader's self-check, which fetches a challenge, is failing. As soon as it passes, the leader orders without further backoff. */
   readonly isCheckFailing: boolean;
 }
 

@@ -8,7 +8,7 @@ import { count, objectId, shortText } from "./fields.ts";
 export interface DataOrigin {
   /** The stack's ID. A stack that is removed and redeployed reuses revision numbers, but not its ID. */
   readonly stackId: string;
-  /** The number of a deployment. */
+  /** The number of the deployment that last ran against the data. */
   readonly revision: number;
   /** Whether that deployment had succeeded. Otherwise the data may lack its migration. */
   readonly isDeployed: boolean;

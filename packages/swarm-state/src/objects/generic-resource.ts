@@ -10,7 +10,7 @@ export interface GenericResource {
   readonly kind: string;
   /** Number of units. With `names`, their number. */
   readonly count: number;
-  /** Name of each unit. Absent if the units are equal, and in what a service reserves. */
+  /** The name of each unit. Absent if the units are interchangeable, and in a service's reservations. */
   readonly names?: readonly string[] | undefined;
 }
 

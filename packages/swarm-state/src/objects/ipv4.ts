@@ -1,4 +1,4 @@
-/** The address as a number, or undefined if `text` is not a dotted IPv4 address. */
+/** Parses a dotted IPv4 address into a number. Returns undefined if `text` is not one. */
 export function parseIpv4(text: string): number | undefined {
   const parts = text.split(".");
   if (parts.length !== 4 || !parts.every((part) => /^\d{1,3}$/.test(part) && Number(part) < 256))

@@ -7,7 +7,7 @@ import { metaFields, type ObjectWithoutSpec } from "./meta.ts";
 /** The swarm's account at an ACME CA. */
 export interface AcmeAccount {
   readonly directoryUrl: string;
-  /** The roots that the CA's HTTPS server is checked against, as PEM. Default: those of Node. */
+  /** The roots that the CA's HTTPS server is checked against, as PEM. Default: the roots built into Node.js. */
   readonly trustedRoots?: string | undefined;
   readonly email?: string | undefined;
   /** The terms that the user accepted, if the CA has any. */
@@ -29,7 +29,7 @@ export interface Issuers extends ObjectWithoutSpec {
   readonly acme?: AcmeAccount | undefined;
   /** The swarm's internal CA for routes, as PEM; separate from the node CA. Absent until a host name needs it. */
   readonly own?: { readonly certificate: string; readonly key: string } | undefined;
-  /** When a compromised root of the nodes was replaced. Certificates that were ordered before are replaced too. */
+  /** When a compromised root of the node CA was replaced. Route certificates ordered before that time are replaced too. */
   readonly exposedUntilMs?: number | undefined;
 }
 

@@ -111,7 +111,7 @@ export interface NodeDescription {
   readonly userPorts?:
     | { readonly api?: string | undefined; readonly dashboard?: string | undefined }
     | undefined;
-  /** Absent if the node cannot serve routes. Only nodes with this field get sites. */
+  /** Absent if the node cannot serve routes. Only nodes with this field are sent virtual hosts (`Site`). */
   readonly routePorts?: RoutePorts | undefined;
   /** The routes whose requests through this node mostly fail, each with the status of one such request. */
   readonly failingRoutes?:

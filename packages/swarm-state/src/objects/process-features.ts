@@ -77,7 +77,7 @@ const FEATURE_FIELDS = FIELDS.flatMap(([field, support]) =>
 
 /**
  * Returns an error message if no node can run this spec as a process. `undefined` if its fields are supported.
- * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore are then no reason.
+ * @param options - `isStored`: the swarm has accepted the spec already. Fields that nodes ignore are then tolerated.
  */
 export function whyNoProcess(
   container: ContainerSpec,

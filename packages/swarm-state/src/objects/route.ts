@@ -97,7 +97,7 @@ export function secretsOfRoute({ password, certificate, key }: Route): readonly 
 
 const secret = optional(record<RouteSecret>({ id: objectId, name: shortText }));
 
-/** The fields that nodes get as they are. */
+/** The schemas of the route fields that are sent to nodes unchanged. */
 export const routeFields: Fields<Omit<Route, "host" | "check" | (typeof ROUTE_SECRETS)[number]>> = {
   path: shortText,
   port: optional(integer(1, 65_535)),

@@ -50,7 +50,7 @@ export interface JobRun {
 
 /** Consecutive scheduled runs that were skipped for the same reason. */
 export interface SkippedTimes extends TimeSpan {
-  /** `overlap`: a run had not ended. `missed`: no leader saw the time early enough. `paused`: the job had no replicas. */
+  /** Why the runs were skipped. `overlap`: the previous run was still active. `missed`: no leader could start the run before its deadline. `paused`: the job had no replicas. */
   readonly reason: "overlap" | "missed" | "paused";
   /** The run that started last before these times. 0 if there is none. */
   readonly afterIteration: number;

@@ -40,7 +40,7 @@ export interface KeptImage {
   /** The number of the deployment whose image and settings it has. */
   readonly revision: number;
   readonly reason: "ran-well" | "starting" | "restored-image-failed";
-  /** Names the image and the reason. It follows the name of the service. */
+  /** A message that gives the image and the reason, worded to follow the service's name. */
   readonly message: string;
 }
 
@@ -112,7 +112,7 @@ export interface ServiceProgress {
   readonly name: string;
   /** Absent while the service does not exist. */
   readonly serviceId?: string | undefined;
-  /** It leaves `waiting` in the transaction that writes the service. So no leader writes it twice. */
+  /** The state leaves `waiting` in the same transaction that writes the service, so a new leader never writes the service again. */
   readonly state: "waiting" | "updating" | "ready" | "failed";
   /** When the service entered this state, or was first blocked. */
   readonly sinceMs: number;

@@ -29,7 +29,7 @@ export interface VolumeStore {
   readonly storeId: string;
 }
 
-/** A copy store that receives no more copies. It is deleted at the recorded time, or later if it may then hold the only remaining copy. */
+/** A copy store that receives no more copies. It is deleted at `untilMs`, or later if it may then hold the only remaining copy. */
 export interface RetiredCopyStore extends VolumeStore {
   readonly untilMs: number;
   /** The instant of its last recorded copy. Absent if an earlier release has retired the copy store. */

@@ -164,10 +164,7 @@ export interface Task extends ObjectMeta {
   readonly jobIteration?: number | undefined;
   /** Why the desired state became `shutdown`. Absent if the task had ended on its own. */
   readonly stopCause?: StopCause | undefined;
-  /**
-   * The task was stopped because its node is down, but its agent is not told yet. When the node returns, the task either
-   * gets the desired state `running` again, or loses this field.
-   */
+  /** Whether the shutdown can still be undone: the task was stopped because its node is down, but its agent has not been notified. When the node returns, either the desired state becomes `running` again, or this field is cleared and the task stops. */
   readonly mayStay?: boolean | undefined;
   /** Present if the task before it in its replica had to leave a node. */
   readonly movedFrom?: TaskOrigin | undefined;
@@ -177,12 +174,9 @@ export interface Task extends ObjectMeta {
   readonly keptUntilMs?: number | undefined;
   /** `Volume.sinceMs` of its required volumes. The agent rejects the task if it knows that such a pin has ended. */
   readonly pins?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
-  /** Pinned volumes that its node has had. If one is missing, the agent rejects the task. */
+  /** Pinned volumes that are known to have existed on the task's node. If one is missing, the agent rejects the task. */
   readonly requiredVolumes?: readonly string[] | undefined;
-  /**
-   * Present if the replica keeps the volumes that its spec does not name. The list has those that earlier tasks reported.
-   * The node gives further ones a name.
-   */
+  /** Present if the replica reuses its anonymous volumes and those of its image's `VOLUME` instructions. Lists the volumes that earlier tasks reported; the node names any new ones. */
   readonly keptVolumes?: readonly KeptVolume[] | undefined;
   /** Only in assignments, never in the state: the service has more than one replica. */
   readonly isOneOfMany?: boolean | undefined;
@@ -244,7 +238,7 @@ export const taskStatusSchema: Schema<TaskStatus> = record<TaskStatus>({
   ports: optional(list(portSchema, LIST_ITEMS_MAX)),
   localRestarts: optional(record<LocalRestarts>({ count, endedAtMs: number(), error: longText })),
   volumes: optional(keptVolumes),
-  // Any word is valid, because a node of a later release may report one that this release does not know.
+  // Any string is valid, because a node of a later release may report one that this release does not know.
   reason: optional(shortText as Schema<TaskReason>),
 });
 

@@ -37,7 +37,7 @@ export interface UserInvitation {
 export interface User extends ObjectWithoutSpec, Caller {
   readonly kind: "user";
   readonly keys: readonly UserKey[];
-  /** The stacks that the user got after the creation, and when. The logs of services that were removed before stay hidden. */
+  /** The stacks that were granted after the user was created, and when. Logs of services removed before the grant stay hidden. */
   readonly addedStacks?: readonly { readonly name: string; readonly sinceMs: number }[] | undefined;
   /** Absent once it was used. */
   readonly invitation?: UserInvitation | undefined;

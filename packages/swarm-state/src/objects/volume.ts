@@ -38,7 +38,7 @@ export interface VolumeRestore {
   readonly stack?: string | undefined;
 }
 
-/** A move, an import, a restore or a failover that is under way. Unless it `isEarly`, the volume's tasks get no node until it has ended. */
+/** A move, import, restore or failover in progress. Except during pre-copy (`isEarly`), the volume's tasks are not scheduled until it ends. */
 export interface VolumeMove {
   readonly id: string;
   /** The id of the move that the user asked for, if several volumes move together. All of them arrive, or none. */
@@ -50,7 +50,7 @@ export interface VolumeMove {
   readonly replaces: boolean;
   /** Whether the move is in its pre-copy phase, in which it copies what it can while tasks may still run and start. */
   readonly isEarly?: boolean | undefined;
-  /** A failover: the data come from this copy store of the target, and show this instant. `source` names the target then. */
+  /** Set for a failover: the data comes from this copy store on the target node, and captures the instant `atMs`. `source` then refers to the target node. */
   readonly failover?:
     | {
         readonly storeId: string;
@@ -109,9 +109,9 @@ export interface Volume extends ObjectWithoutSpec {
   /** Nodes that had the volume before, and kept their copy. */
   readonly formerNodeIds?: readonly string[] | undefined;
   readonly move?: VolumeMove | undefined;
-  /** The id of an import that has begun to overwrite the data and not completed, or of a move that a recovery has ended. No task starts with these data. */
+  /** Blocks all tasks that mount the volume. It is the ID of an import that began to overwrite the data and did not complete, the ID of a move that a swarm recovery interrupted, or a marker from {@link awaitingBackup} or {@link awaitingSurvey}. */
   readonly partialImportId?: string | undefined;
-  /** The target of the move that a recovery has ended. It may have newer data. */
+  /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
   readonly newerNodeId?: string | undefined;
   /** The copies found on the nodes. Set only after a recovery, while no task may start with the data. */
   readonly survey?: CopySurvey | undefined;
@@ -122,7 +122,7 @@ export interface Volume extends ObjectWithoutSpec {
   /** Why the last move failed. */
   readonly failure?: string | undefined;
   readonly standby?: VolumeStandby | undefined;
-  /** The origin of the data of the last restore or failover. `undone` includes what that has undone. */
+  /** The origin of the data of the last restore or failover. `undone` includes the deployments which that restore or failover undid. */
   readonly restoredFrom?: DataOrigin | undefined;
   /** Data that recent restores have set aside, oldest first. Users may have deleted it. */
   readonly asides?: readonly SetAsideData[] | undefined;
@@ -195,7 +195,7 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   asides: optional(list(setAsideDataSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
 });
 
-/** The `partialImportId` of a volume that waits for its data from the backup of this time. Every state version can store it. */
+/** Returns the `partialImportId` marker for a volume that waits for its data from the backup created at `createdAtMs`. The marker has the format of an object ID, so every state version can store it. */
 export function awaitingBackup(createdAtMs: number): string {
   return `backup${String(Math.floor(createdAtMs)).padStart(19, "0")}`;
 }
@@ -206,7 +206,7 @@ export function awaitedBackupOf(volume: Pick<Volume, "partialImportId">): number
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** The `partialImportId` of a volume whose pin comes from a recovered state of this time. Every state version can store it. */
+/** Returns the `partialImportId` marker for a volume whose pin comes from a recovered state dated `stateAtMs`, and must be confirmed by the nodes. The marker has the format of an object ID, so every state version can store it. */
 export function awaitingSurvey(stateAtMs: number): string {
   return `survey${String(Math.floor(stateAtMs)).padStart(19, "0")}`;
 }

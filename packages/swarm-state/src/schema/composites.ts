@@ -17,7 +17,7 @@ export function record<T>(fields: Fields<T>): Schema<T> {
   return {
     check: (value, path) => {
       if (!isPlain(value)) return fail(path, "an object");
-      // Most optional fields are absent, and the search for an absent field takes longest. So it follows the value's keys.
+      // Iterate over the value's keys, not the schema's: most optional fields are absent, and looking up an absent field is slowest.
       let missing = required;
       for (const key in value) {
         const known = byKey.get(key);

@@ -60,7 +60,7 @@ export function isSharedPart(value: unknown): boolean {
 
 const bytesOfSharedParts = new WeakMap<object, number>();
 
-/** Bytes of the JSON text of a shared part. It is encoded only once. From then on, sizes have this instead of an estimate. */
+/** Bytes of the JSON text of a shared part. It is encoded only once. From then on, size calculations use this number instead of an estimate. */
 export function measureSharedPart(part: object): number {
   const bytes = bytesOfSharedParts.get(part) ?? utf8Length(JSON.stringify(part));
   bytesOfSharedParts.set(part, bytes);

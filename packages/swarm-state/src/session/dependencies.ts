@@ -32,7 +32,7 @@ export interface NetworkMember {
   readonly serviceId: string;
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
-  /** Only for a task: its host name and the short id of its container. Earlier agents would also answer them in the ingress network. */
+  /** Only for a task: its host name and the short id of its container. They are separate from `names`, which earlier agents would also resolve in the ingress network. */
   readonly aliases?: readonly string[] | undefined;
   /** Only for a task: the DNS servers of its spec, if it has any. */
   readonly resolvers?: readonly string[] | undefined;
@@ -42,7 +42,7 @@ export interface NetworkMember {
   readonly isStarting?: boolean | undefined;
   /** Only for a Compose task: its slot, or its node in a global service. The task resolves its service's names to itself. */
   readonly replica?: string | undefined;
-  /** Only for such a task, from its start until it is healthy: other tasks reach it while its service has no ready task. */
+  /** Only for a Compose task, from its start until it is healthy: it is a fallback, which other tasks reach only while its service has no ready task. Unrelated to standby copies of volumes. */
   readonly isStandby?: boolean | undefined;
   /** Only for a node: whether its availability is `drain`. Its health check for load balancers then fails. */
   readonly isDrained?: boolean | undefined;

@@ -54,7 +54,7 @@ export interface SessionAccepted {
   readonly managers: readonly ManagerPeer[];
   /** The last log index that the manager has applied. Absent from earlier releases. */
   readonly index?: number | undefined;
-  /** Whether the manager takes the agent's offer of heartbeats. */
+  /** Whether the manager accepts the agent's offer of heartbeats. */
   readonly wantsHeartbeats?: boolean | undefined;
 }
 

@@ -22,7 +22,7 @@ export interface SiteRoute extends Omit<
   readonly htpasswd?: string | undefined;
 }
 
-/** The routes and certificate that a node needs to serve one host name. Sent only to nodes that serve routes. */
+/** A virtual host: the routes and certificate that a node needs to serve one host name. Sent only to nodes that serve routes. */
 export interface Site {
   readonly kind: "site";
   /** The host name. */

@@ -1,9 +1,6 @@
 const PART_LENGTH = 3;
 
-/**
- * The keys of a text in the indexes `id-part` and `name-part`: all of its parts with three characters. A text that contains
- * another one has all of its keys.
- */
+/** Returns the trigrams (three-character substrings) of a text, which are its keys in the indexes `id-part` and `name-part`. A text has all the trigrams of each of its substrings. */
 export function textKeys(text: string): readonly string[] {
   const keys = new Set<string>();
   for (let at = 0; at + PART_LENGTH <= text.length; at++)

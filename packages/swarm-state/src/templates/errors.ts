@@ -7,7 +7,7 @@
  */
 export type TemplateErrorCode = "invalid" | "bad-value" | "too-large";
 
-/** A template cannot be evaluated. The message has no value that the template has read. */
+/** A template cannot be evaluated. The message never includes a value that the template read, which may be secret. */
 export class TemplateError extends Error {
   override readonly name = "TemplateError";
   readonly code: TemplateErrorCode;

@@ -118,7 +118,7 @@ function format(value: Value, directive: Directive, budget: TemplateBudget): Byt
     budget.scan(value.length);
     if ("vsqxX".includes(verb)) return formatString(value, directive);
   } else if (isInteger(value)) {
-    // With `%v`, the plus asks for the names of fields.
+    // With `%v`, the `+` flag prints field names instead of a sign.
     const flags = verb === "v" ? directive.flags.replaceAll("+", "") : directive.flags;
     if ("vdboxXcq".includes(verb)) return formatInteger(BigInt(value), { ...directive, flags });
   } else if (verb === "v" || (verb === "t" && value !== null)) {

@@ -123,7 +123,7 @@ function parseOperand(parsing: ParserState): Operand {
   return { term, fields };
 }
 
-/** Stays in front of a dot, because it may start a field. */
+/** Parses a term. A leading dot is not consumed, because it may start a field. */
 function parseTerm(parsing: ParserState): Term {
   const { scanner, budget, functions } = parsing;
   const value = scanner.literal();
@@ -151,7 +151,7 @@ function requireVariable({ variables, budget }: ParserState, name: Bytes): Bytes
   throw invalid(`variable ${nameOf(name)} is not defined`);
 }
 
-/** A name for a message. */
+/** Decodes and truncates a name for an error message. */
 export function nameOf(name: Bytes): string {
   return toText(name.slice(0, SHOWN_NAME_BYTES));
 }

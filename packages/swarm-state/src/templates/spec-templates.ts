@@ -75,9 +75,7 @@ function expandHostname(task: TemplateTask, node: TemplateNode): string {
 }
 
 /**
- * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A text that `before` has
- * too keeps its meaning. All others are tried with the values of a first task. One that is no template, such as
- * `{{name}}`, stays text.
+ * Returns the spec to store: its `templates` lists the texts that need more than placeholders. A string that also occurs in `before` keeps its meaning. All others are evaluated for a sample task. One that is not a valid template, such as `{{name}}`, stays literal.
  * @throws TemplateError `bad-value`, `too-large`.
  */
 export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceSpec {
@@ -104,7 +102,7 @@ export function bracesAsText(spec: ServiceSpec): readonly string[] {
   return [...tryAsTemplates(spec, texts, () => true).values()];
 }
 
-/** Expands the texts for a first task. Returns the messages of tolerated errors by text, and throws the others. */
+/** Expands the texts for a sample task. Returns the messages of tolerated errors by text, and throws the others. */
 function tryAsTemplates(
   spec: ServiceSpec,
   texts: readonly string[],

@@ -21,7 +21,7 @@ export function isTrue(value: Value): boolean {
   return isGroup(value) ? value.entries.size > 0 : Boolean(value);
 }
 
-/** Go's name of the type, or the kind of a group. */
+/** Go's name of the type, or the kind of a composite value. */
 export function typeOf(value: Value): string {
   if (value === null) return "nil";
   if (typeof value === "object") return value.kind === "map" ? "map" : "struct";

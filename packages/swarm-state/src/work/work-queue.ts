@@ -7,7 +7,7 @@ import type { QueuePosition, Reconciler } from "./reconciler.ts";
 const DEFAULT_RETRY: BackoffRange = { minMs: 1_000, maxMs: 10_000 };
 const DEFAULT_PLACE: QueuePosition = { lane: "", rank: 0 };
 
-/** The longest timer. JavaScript timers end at 2³¹ ms, so a key that is due later runs early. */
+/** The maximum timer delay: one hour, well below JavaScript's limit of 2³¹ ms. A key that is due later runs early. */
 const TIMER_MS_MAX = 3_600_000;
 
 /** Time for which a queue starts runs without returning to the event loop. */

@@ -26,8 +26,7 @@ export const CLOSE_TIMEOUT_MS_DEFAULT = 2_000;
 export const IDLE_PING_MS_DEFAULT = 5_000;
 
 /**
- * Default for the time without received data until the connection is destroyed, in milliseconds: three unanswered
- * pings.
+ * Default for the time without received data until the connection is destroyed, in milliseconds: three ping intervals.
  */
 export const IDLE_TIMEOUT_MS_DEFAULT = 15_000;
 

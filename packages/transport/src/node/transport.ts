@@ -65,7 +65,7 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   constructor(settings: NodeSettings, wire: SocketLayer<C>) {
     this.settings = settings;
     this.#wire = wire;
-    // Each dial under way listens to it. Node 20 warns of a leak from the eleventh on.
+    // Each dial in progress listens to this signal, and Node 20 warns of a leak above ten listeners.
     setMaxListeners(0, this.#shutdown.signal);
   }
 

@@ -60,7 +60,7 @@ export function resolveKeys(options: SealedKeys): KeySet {
     if (!isBytes(secret)) {
       const error = invalidValueError(`the secret of key ${id} must be random bytes`, secret);
       if (typeof secret !== "string") throw error;
-      // A text is a weak key, but nodes that run with one must still start.
+      // A string is a weak key, but existing nodes that use one must still start, so only warn.
       warn(keys, "keys", error);
     }
     if (!idPattern.test(id) || id.length > KEY_ID_BYTES_MAX) {

@@ -108,7 +108,7 @@ class HandshakeLimiter {
       if (ended) return;
       ended = true;
       clearTimeout(timer);
-      // Other events come first.
+      // Let pending events run before the next handshake gets the slot.
       setImmediate(() => this.#pass());
     };
     const timer = setTimeout(end, HANDSHAKE_SLOT_MS_MAX);

@@ -102,7 +102,7 @@ function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: stri
     return keyIdOf(authorize, peer, protocol);
   } catch (error) {
     const refusal = refusalOf(error);
-    // The dialer learns nothing of other errors than refusals.
+    // Only refusals are explained to the dialer, so report other errors locally.
     warn(authorize, "authorize", refusal);
     throw refusal;
   }

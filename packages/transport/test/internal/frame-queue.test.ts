@@ -16,7 +16,7 @@ test("a queue that never runs empty does not hold on to frames that were read", 
     const { value } = await frames.next();
     read.push(new WeakRef(value!));
   }
-  // A reference that was just made lives until the end of the present turn.
+  // A reference that was just created lives until the end of the current event-loop iteration.
   await new Promise((resolve) => setImmediate(resolve));
   collectGarbage();
   const held = read.filter((each) => each.deref() !== undefined).length;

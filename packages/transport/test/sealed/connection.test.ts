@@ -11,7 +11,7 @@ afterEach(async () => {
   await Promise.all(open.splice(0).map((each) => each.close()));
 });
 
-/** A pair with room for ten small frames on either side. */
+/** A pair with capacity for ten small frames on either side. */
 async function narrowPair(): Promise<{ near: Connection; far: Connection }> {
   const limits = { inboundFramesMax: 10, inboundBytesMax: 100_000 };
   const network = createMemoryNetwork({ limits: { ...limits, frameBytesMax: 32 * 1024 } });
@@ -40,7 +40,7 @@ test("unread frames slow their sender down, and none is lost", async () => {
   const sending = (async () => {
     for (; sent < 100; sent += 1) await near.send(new Uint8Array(frameBytes).fill(sent));
   })();
-  // Everything happens in microtasks here: what has not moved in some turns stands.
+  // Everything happens in microtasks here: no progress for a few event-loop iterations means a stall.
   for (let n = 0; n < 20; n += 1) await turn();
   // Ten frames or 100 KB in each of two queues, 64 KB on the way, and what one record may add.
   expect(sent).toBeLessThan(30);

@@ -1,6 +1,6 @@
 import type { Connection, Transport } from "../../src/index.ts";
 
-/** What someone on the wire does with a frame: the frames that go on in its place. */
+/** What someone on the wire does with a frame: the frames that are forwarded in its place. */
 export type Tap = (frame: Uint8Array, number: number) => readonly Uint8Array[];
 
 /** A transport whose dialed connections pass through someone's hands, in both directions. */

@@ -87,7 +87,7 @@ export class Client implements Origin, Remote {
     this.#quietMs = 0;
     this.#leftMs = this.isClosing ? LINGER_MS : CLIENT_IDLE_MS;
     if (this.goAway === undefined) this.#bytesRead = this.socket.bytesRead;
-    // `close` may have come before the version was known.
+    // `close` may have been called before the HTTP version was known, and so could not send GOAWAY.
     else if (this.isClosing) this.goAway();
   }
 

@@ -26,7 +26,7 @@ export function createHttp1(
     if (response.socket === null) response.once("socket", () => process.nextTick(start));
     else start();
   };
-  // This server does not listen, and `Client` has its deadlines.
+  // This server does not listen, and needs no timeouts: `Client` enforces them.
   const server = createServer({
     IncomingMessage: Incoming,
     maxHeaderSize: HEAD_BYTES_MAX,

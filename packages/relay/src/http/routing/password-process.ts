@@ -8,7 +8,7 @@ const IDLE_MS = 60_000;
 interface PasswordCheck {
   readonly password: string;
   readonly hash: string;
-  /** False if the hash is that of another user: an unknown name must take as long as a known one. */
+  /** False for an unknown user name. `hash` is then another user's, so that the check takes as long as for a known name. */
   readonly isKnown: boolean;
 }
 
@@ -64,7 +64,7 @@ export class PasswordProcess {
   }
 }
 
-/** The other side of {@link PasswordProcess}. It ends with its parent. */
+/** The entry point of the child process that {@link PasswordProcess} starts. It exits with its parent. */
 export async function runPasswordProcess(): Promise<void> {
   const { compareSync } = await import("bcryptjs");
   const reply = (message: boolean | "started"): void => {

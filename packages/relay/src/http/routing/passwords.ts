@@ -8,7 +8,7 @@ import type { PasswordProcess } from "./password-process.ts";
 /** The refusal, or `undefined` if the password is right. */
 type AuthResult = LocalResponse | undefined;
 
-/** The users of one route. Digests of the field `authorization` stand for passwords. */
+/** The users of one route. Passwords are cached only as salted digests of the `authorization` header. */
 interface Users {
   readonly htpasswd: string;
   readonly hashes: ReadonlyMap<string, string>;

@@ -52,7 +52,7 @@ function folded(segments: readonly string[]): string[] {
     .filter((segment) => segment !== "" && segment !== ".");
 }
 
-/** Whether some server would leave the path's folder, or cut the path off. Browsers and `curl` never send such a path. */
+/** Whether a backend might read the path as containing a `.` or `..` segment (path traversal) or a NUL byte. Browsers and `curl` never send such a path. */
 export function isUnsafe(path: string): boolean {
   if (!/%|[/\\]\./.test(path)) return false;
   return lenientInterpretations(path).some((segments) =>

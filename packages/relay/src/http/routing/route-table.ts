@@ -9,7 +9,7 @@ interface Branch {
 
 interface Trees {
   readonly strict: Branch;
-  /** Only the routes with a password, by the loose reading of their paths. */
+  /** Only the routes with a password, by the lenient interpretation of their paths. */
   readonly guarded: Branch;
 }
 
@@ -29,7 +29,7 @@ export class RouteTable {
   readonly #sites = new Map<string, Site>();
   readonly #hostOfRoute = new Map<string, string>();
 
-  /** `route` is `undefined` if it was removed. */
+  /** Adds, updates or removes a route. `route` is `undefined` if it was removed. */
   update(id: string, route: Route | undefined): void {
     const formerHost = this.#hostOfRoute.get(id) ?? "";
     const former = this.#sites.get(formerHost);

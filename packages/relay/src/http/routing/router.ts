@@ -22,7 +22,7 @@ import { RouteTable } from "./route-table.ts";
 export interface RouterOptions {
   readonly model: Model;
   readonly balancer: Balancer;
-  /** Starts a process of the relay. */
+  /** The command that starts a relay process, used here for password checks. */
   readonly command: readonly [string, ...string[]];
   readonly capacity: Capacity;
   readonly failures: FailureLog;
@@ -105,7 +105,7 @@ export class Router {
 
   #health(): LocalResponse {
     const { model, closeClients } = this.#options;
-    // A load balancer moves only new connections to other hosts.
+    // Close existing connections while draining, because a load balancer sends only new ones to other hosts.
     if (model.isDraining) closeClients();
     else if (model.routes.size > 0) return { status: 200, text: "ok\n", field: NOT_CACHED };
     return {
@@ -170,7 +170,7 @@ export class Router {
     const { host, target } = request;
     const isPlain = exchange.origin.scheme === "http";
     const { isForwarded = false } = exchange.origin;
-    // The name to which a wildcard redirects may have no route of its own.
+    // Prevent a redirect loop: the destination of a wildcard redirect matches that wildcard if it has no route of its own.
     if (route.redirect === host) return REFUSALS.noRoute;
     if (route.redirect !== undefined) {
       const next = this.#table.find(route.redirect, pathOf(target));
@@ -189,7 +189,7 @@ export class Router {
   #portText(scheme: Scheme, { client, origin }: Exchange, { authority }: Request): string {
     const current = origin.scheme;
     const named = Number(/:(\d+)$/.exec(authority)?.[1] ?? DEFAULT_PORTS[current]);
-    // A router in front maps the default ports to those of the listeners.
+    // The client used a default port that is not the listener's, so a NAT router in front maps the ports. Omit the port then.
     const isMapped = named === DEFAULT_PORTS[current] && named !== client.socket.localPort;
     const port = scheme === current ? named : this.#options.portOf(scheme);
     return isMapped || port === undefined || port === DEFAULT_PORTS[scheme] ? "" : `:${port}`;

@@ -8,7 +8,7 @@ export interface ResponseReceiver {
   /** A response with status 1xx, other than 100 and 101. */
   onInterim(status: number, fields: Fields): void;
   onHead(head: ResponseHead): void;
-  /** Returns false if the rest should wait for {@link RequestSender.resume}. */
+  /** Returns false if the rest should wait for {@link RequestSender.resumeAnswer}. */
   onBody(chunk: Buffer): boolean;
   /** The head has arrived without any of the body. */
   onPause(): void;
@@ -26,7 +26,7 @@ export interface RequestSender {
   sendBody(chunk: Buffer): boolean;
   sendEnd(): void;
   resumeAnswer(): void;
-  /** The receiver gets nothing more. */
+  /** Cancels the request. The receiver gets no further calls. */
   cancel(): void;
 }
 
@@ -37,7 +37,7 @@ export interface Connection {
   /** Whether it can take another request now. */
   readonly hasCapacity: boolean;
   send(request: Request, receiver: ResponseReceiver, upgradeTo: string | undefined): RequestSender;
-  /** Closes it after the requests that are in flight. */
+  /** Closes the connection after the requests that are in flight. */
   close(): void;
 }
 

@@ -139,7 +139,7 @@ export class HeldRequests {
   #send(line: RouteQueue, waiter: HeldRequest, pool: string): void {
     this.#end(line, waiter, "released");
     line.released.add(waiter);
-    // A request that fails immediately would return to the queue during the caller's loop.
+    // Defer the call: a request that fails immediately would otherwise rejoin the queue while the caller iterates over it.
     queueMicrotask(() => waiter.resume(pool));
   }
 

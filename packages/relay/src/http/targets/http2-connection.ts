@@ -26,7 +26,7 @@ export class Http2Connection implements Connection {
     const duplex = toDuplex(upstream);
     this.#keeper = keeper;
     this.#destroy = () => duplex.destroy();
-    // Before Node's own listener: early releases of Node 20 crash if the session writes after that.
+    // Register this before Node's own listener: early Node 20 releases crash if the session writes after the stream has closed.
     duplex.on("close", () => this.#session.destroy(new Error("the connection has closed")));
     this.#session = connect("http://target", { ...HTTP2_OPTIONS, createConnection: () => duplex })
       .on("error", () => undefined)

@@ -161,7 +161,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     this.#pipe(target, client, this.#download);
     client.on("close", () => (target.writableEnded ? target.resume() : target.destroy()));
     target.on("close", () => client.end());
-    // The other side gets some time to close too.
+    // When one side closes, give the other a grace period before destroying both.
     const closeBoth = (): void => {
       for (const side of [client, target]) side.destroy();
     };

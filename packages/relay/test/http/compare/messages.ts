@@ -14,7 +14,7 @@ export interface Message {
 const OWN =
   /^(?::|x-forwarded-|(?:accept-encoding|connection|content-length|date|host|keep-alive|server|te|trailer|transfer-encoding|user-agent):)/;
 
-/** Takes names and values in turn. Sorts by name, and keeps the order of repeats. */
+/** Takes alternating names and values. Sorts by name, and keeps the order of repeats. */
 export function fieldsOf(raw: readonly string[]): string[] {
   const pairs = raw.flatMap((name, at) => (at % 2 ? [] : [[name.toLowerCase(), raw[at + 1]!]]));
   return pairs
