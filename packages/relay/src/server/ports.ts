@@ -115,7 +115,7 @@ export class ListenerPorts {
     }
   }
 
-  /** Binds a port on each free address individually, because another program uses it on some addresses. The relay does not return to the wildcard address when that program exits. */
+  /** Binds a port on each free address individually, because another program uses it on some addresses. The relay does not return to the wildcard address when that program exits, so that the program can restart. */
   async #bindEach(listener: Listener, addresses: readonly string[]): Promise<void> {
     const { id, port, ipv6Only = false } = listener;
     const hosts = singleAddressesOf(listener, addresses);
