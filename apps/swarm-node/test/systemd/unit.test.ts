@@ -41,12 +41,13 @@ describe("the unit of a node", () => {
       signal: new AbortController().signal,
     });
     const options = ["--data-dir", "data", "--engine", "engine.sock", "--stop-tasks"];
+    options.push("--http-port", "8080", "--https-port", "0");
     await program.parseAsync(["systemd", "install", "--print", ...options], { from: "user" });
     const here = process.cwd();
     expect(startLine(printed)).toMatch(
       new RegExp(
         `^${process.execPath} .* run --data-dir=${here}/data --socket=${here}/api.sock` +
-          ` --engine=${here}/engine.sock --stop-tasks$`,
+          ` --engine=${here}/engine.sock --http-port=8080 --https-port=0 --stop-tasks$`,
       ),
     );
   });

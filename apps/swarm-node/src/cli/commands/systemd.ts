@@ -104,6 +104,7 @@ function runArguments(
     if (flag in paths || command.getOptionValueSource(name) !== "cli") return [];
     const value: unknown = command.getOptionValue(name);
     if (Array.isArray(value)) return value.map((each) => `${flag}=${String(each)}`);
+    if (typeof value === "number") return [`${flag}=${value}`];
     if (typeof value !== "string") return [flag];
     const isPath = flag === "--engine" && value !== "none" && !value.startsWith("unix://");
     return [`${flag}=${isPath ? resolve(value) : value}`];
