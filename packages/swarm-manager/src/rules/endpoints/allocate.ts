@@ -87,7 +87,7 @@ function choosePorts(
   published: readonly PortConfig[],
   before: readonly PortConfig[],
 ): readonly PortConfig[] {
-  const chosen = new Set<string>();
+  const chosen = new Set(published.filter((port) => port.publishedPort !== 0).map(portKey));
   return published.map((port) => {
     if (port.publishedPort !== 0 || port.publishMode === "host") return port;
     const kept = before.find(

@@ -105,6 +105,12 @@ describe("networks", () => {
 });
 
 describe("published ports", () => {
+  test("an automatic port avoids the explicit ports of the same service", async () => {
+    const ports = [port({ publishedPort: 0 }), port({ targetPort: 81, publishedPort: 30_000 })];
+    const { endpoint } = await api.createService({ spec: published("a", ...ports) });
+    expect(endpoint?.ports.map(({ publishedPort }) => publishedPort)).toEqual([30_001, 30_000]);
+  });
+
   test("create the ingress network, and get a chosen port if they name none", async () => {
     const first = await api.createService({ spec: published("a", port({ publishedPort: 0 })) });
     const second = await api.createService({ spec: published("b", port({ publishedPort: 0 })) });
