@@ -260,7 +260,7 @@ test("a move fails if its service has got another volume meanwhile", async () =>
   await db.update(db.spec(undefined, ["data", "log", "new"]));
   await db.run.timeUntil(() => db.volume()?.move === undefined);
   expect([db.volume()?.failure, db.home.number]).toEqual([
-    expect.stringContaining("has got new meanwhile"),
+    expect.stringContaining("now also mounts new"),
     2,
   ]);
 });

@@ -1,6 +1,6 @@
 import type { VolumeHistoryEntryJson, VolumeHistoryJson } from "@waggle/client";
 import { formatAge, renderLines, sizeText } from "../../io/output.ts";
-import { renderTable, type TableOptions } from "../../io/table.ts";
+import { isForTerminal, renderTable, type TableOptions } from "../../io/table.ts";
 import { readTime } from "../arguments.ts";
 import { nodeText } from "./volume-table.ts";
 
@@ -18,8 +18,10 @@ export function renderVolumeHistory(history: VolumeHistoryJson, options?: TableO
     entry.OwnBytes === undefined ? "" : sizeText(entry.OwnBytes),
     noteOf(entry),
   ]);
+  // Scripts rely on the released header.
+  const diskUsage = isForTerminal(options) ? "ON DISK" : "ROOM";
   const table = renderTable(
-    ["POINT", "TIME", "AGE", "NODE", "SIZE", "ROOM", "NOTE"],
+    ["POINT", "TIME", "AGE", "NODE", "SIZE", diskUsage, "NOTE"],
     rows,
     options,
   );

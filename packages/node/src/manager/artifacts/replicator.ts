@@ -25,7 +25,7 @@ export interface KeeperOptions {
 }
 
 /** Work queue keys other than artifact ids. They run after those, in this order. Keys that have failed run last. */
-const DISK_SPACE_KEY = "room";
+const DISK_SPACE_KEY = "disk-space";
 const TIDY = "tidy";
 
 /** No other manager has delivered the blobs of an artifact, or this one could not store them. */

@@ -55,7 +55,7 @@ export function beginFailover(
     if (volume !== undefined && !hasLostSource(volume)) requireResting(tx, volume);
     if (volume?.isCreated === true && !isCopied)
       throw precondition(
-        `a user of volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
+        `a service that mounts volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
           ` Take it out of the service, or give up its data: \`swarm-node volume release ${quoted(name)}\`.`,
       );
     validateTarget(tx, name, node);

@@ -77,7 +77,7 @@ function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveReq
     throw invalid("a volume's name has 2 to 255 letters, digits and signs _.-");
   const bringsData = replace === true || uploadId !== undefined;
   if (withoutCopy === true && bringsData)
-    throw invalid("a move without a copy replaces nothing. Nothing changed.");
+    throw invalid("--no-copy cannot be combined with --replace or an upload. Nothing changed.");
 }
 
 /** Whether the request only cancels the current move, because it names the node that has the volume. */
@@ -115,7 +115,7 @@ function validateCompanion(view: View, companion: Volume, named: string, target:
   const { name } = companion;
   if (pathOfPin(name) !== undefined)
     throw precondition(
-      `a user of volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${hostPathAdvice(name)}`,
+      `a service that mounts volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${hostPathAdvice(name)}`,
     );
   requireResting(view, companion);
   validateSource(view, companion);

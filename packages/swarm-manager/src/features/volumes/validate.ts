@@ -79,7 +79,9 @@ export function validateTarget(
 export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
   if (other !== undefined && move.restore === undefined)
-    throw failed(`a user of volume ${name} has got ${other.name} meanwhile. Move the volume again`);
+    throw failed(
+      `a service that mounts volume ${name} now also mounts ${other.name}. Move the volume again`,
+    );
   validateTarget(view, name, requireObject(view, "node", move.toNodeId), move.restore);
 }
 
