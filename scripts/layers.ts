@@ -122,7 +122,7 @@ const dockerExecutor: Layers = [
   ["engine", "files"],
   ["images", "networks", "pauses", "processes", "socket", "subpaths"],
   ["confined-engine.ts", "engine-disks.ts", "logs"],
-  "parts.ts",
+  "dependencies.ts",
   ["access", "conditions.ts", "volumes"],
   ["copies", "data"],
   ["container", "volume-access.ts"],

@@ -5,7 +5,7 @@ import { networkSpec } from "../../packages/engine-api/src/objects/network-spec.
 import { nodeSpec } from "../../packages/engine-api/src/objects/node.ts";
 import { serviceSpec } from "../../packages/engine-api/src/objects/service-spec.ts";
 import * as requests from "../../packages/engine-api/src/objects/swarm-requests.ts";
-import { readOwnRoot } from "../../packages/engine-api/src/objects/swarm-spec.ts";
+import { readCustomRoot } from "../../packages/engine-api/src/objects/swarm-spec.ts";
 import "@waggle/engine-api";
 import { compare, flatten } from "../compare/facts.ts";
 import { judge, parseList } from "../compare/list.ts";
@@ -34,7 +34,7 @@ test("each field of the API's tables has a sample", () => {
     [fileSpecs.secret, [...samples.FILES, ...single("secret")]],
     [fileSpecs.config, samples.FILES],
     [nodeSpec, [samples.NODE]],
-    [{ read: readOwnRoot }, single("swarm")],
+    [{ read: readCustomRoot }, single("swarm")],
     [requests.initRequest, [samples.INIT, samples.RECOVER]],
     [requests.joinRequest, [samples.JOIN]],
     [requests.unlockRequest, [samples.UNLOCK]],

@@ -123,7 +123,7 @@ export interface RestoreOptions {
 }
 
 /** `swarm-node restore` */
-export async function sendBackup(
+export async function restoreFromBackupFile(
   client: Client,
   options: RestoreOptions & { readonly file: string },
   io: CliIo,

@@ -12,11 +12,11 @@ export interface WaitOptions {
 /** Polls until there is a result. Resolves to `undefined` after the deadline. */
 export async function waitFor<T>(
   { timeoutMs, pollMs = POLL_MS, signal }: WaitOptions,
-  ask: () => Promise<T | undefined>,
+  poll: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
-    const result = await ask();
+    const result = await poll();
     if (result !== undefined || performance.now() > deadlineMs) return result;
     await sleep(pollMs, undefined, { signal });
   }

@@ -9,7 +9,7 @@ import {
 import type { Environment } from "@waggle/client/internal";
 import { commitOrderWarning } from "./commit-order.ts";
 import type { DeployClient } from "./deploy-client.ts";
-import { type Deployment, deploymentOf, repeatWhileDown } from "./deployment.ts";
+import { type Deployment, createDeployment, repeatWhileDown } from "./deployment.ts";
 import { aborted, DeployError } from "./errors.ts";
 import { createWatch, followRevision } from "./follow.ts";
 import type { DeployOptions, RollbackOptions } from "./options.ts";
@@ -38,7 +38,7 @@ export function rollBackStack(
     ...(options.withData === true && { WithData: true }),
     ...(points.length > 0 && { Points: points }),
   };
-  return applyToStack(deploymentOf(client, stack, options), request, options);
+  return applyToStack(createDeployment(client, stack, options), request, options);
 }
 
 /** Plans a request, asks for confirmation, submits it, and waits until the stack is healthy. @throws DeployError */
@@ -70,9 +70,9 @@ export async function applyToStack(
   const { folders, newPaths = [], execute } = await planFolders(deployment, plan, data);
   await warnOfCommitOrder(deployment, plan, source?.Commit, options.directory);
   if (dryRun) return { stack, plan };
-  const mustAsk =
+  const needsConfirmation =
     force || request.WithData === true || plan.Changes.length + folders.fills.length > 0;
-  if (mustAsk && confirm !== undefined && !(await confirm(plan)))
+  if (needsConfirmation && confirm !== undefined && !(await confirm(plan)))
     throw new DeployError("declined", "the plan was not applied. Nothing changed.");
   await execute();
   if (signal.aborted) throw aborted();
@@ -99,12 +99,12 @@ export async function applyToStack(
 /** Warns if the commit may lack deployed work. This is not an error, because scripts deploy earlier commits on purpose. */
 async function warnOfCommitOrder(
   deployment: Deployment,
-  { Present: present, Changes: changes }: StackPlanJson,
+  { Present: current, Changes: changes }: StackPlanJson,
   commit: string | undefined,
   directory: string | undefined,
 ): Promise<void> {
-  if (changes.length === 0 || !present || commit === undefined || directory === undefined) return;
-  const warning = await commitOrderWarning(deployment, { directory, commit, present });
+  if (changes.length === 0 || !current || commit === undefined || directory === undefined) return;
+  const warning = await commitOrderWarning(deployment, { directory, commit, current });
   if (warning !== undefined) deployment.emit({ type: "warning", message: `Warning: ${warning}` });
 }
 
@@ -113,14 +113,14 @@ export function requireStandbys(
   { Spec: spec }: DeployRequestJson,
   plan: Pick<StackPlanJson, "KeepsStandbys" | "KeepsPoints">,
 ): void {
-  const wishes = [
+  const requirements = [
     { label: "waggle.standby.every", what: "a standby copy", isPossible: plan.KeepsStandbys },
     { label: "waggle.standby.keep", what: "points in time", isPossible: plan.KeepsPoints },
   ];
-  for (const { label, what, isPossible } of wishes) {
-    const asking = spec?.Services.find(({ Spec }) => Spec.Labels?.[label]);
-    if (asking === undefined || isPossible === true) continue;
-    const message = `${asking.Spec.Name} asks for ${what}, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
+  for (const { label, what, isPossible } of requirements) {
+    const requester = spec?.Services.find(({ Spec }) => Spec.Labels?.[label]);
+    if (requester === undefined || isPossible === true) continue;
+    const message = `${requester.Spec.Name} asks for ${what}, which needs a newer release on every manager. Nothing was deployed. Update them and try again.`;
     throw new DeployError("unsupported", message);
   }
 }

@@ -115,11 +115,11 @@ async function listBundle(
     return isSecret || volumes.includes(relative(root, path));
   };
   const listed = await listFolder(root, rules, isLeftOut, (name) => special.push(name));
-  requireFit(folder, listed, mounted !== undefined);
+  assertWithinLimits(folder, listed, mounted !== undefined);
   const entries: BundleEntry[] = [];
   const outside: string[] = [];
   for (const local of listed) {
-    const entry = portable(root, local, mounted?.keepsOwners === true);
+    const entry = toPortableEntry(root, local, mounted?.keepsOwners === true);
     if (entry !== undefined) entries.push(entry);
     else if (mounted !== undefined) outside.push(local.name);
     else
@@ -135,15 +135,19 @@ async function listBundle(
     ? "keep their owner and mode, so a task with another user cannot read them"
     : "can be read by all users of a task";
   const notices = [
-    ...named(secret, `${folder} is sent without these, because they can hold passwords`),
-    ...named(outside, `${folder} is sent without the links that lead out of it`),
-    ...named(special, `${folder} is sent without its sockets, pipes and devices`),
-    ...named(closed, `the private files of ${folder} ${fate}`),
+    ...noticeForPaths(secret, `${folder} is sent without these, because they can hold passwords`),
+    ...noticeForPaths(outside, `${folder} is sent without the links that lead out of it`),
+    ...noticeForPaths(special, `${folder} is sent without its sockets, pipes and devices`),
+    ...noticeForPaths(closed, `the private files of ${folder} ${fate}`),
   ];
   return { entries, notices };
 }
 
-function requireFit(folder: string, entries: readonly FolderEntry[], isMounted: boolean): void {
+function assertWithinLimits(
+  folder: string,
+  entries: readonly FolderEntry[],
+  isMounted: boolean,
+): void {
   // Each entry takes about 1 KB of the archive besides its content.
   const bytes = entries.reduce((sum, { stats }) => sum + stats.size + 1024, 0);
   if (entries.length <= BUNDLE_FILES_MAX && bytes <= BUNDLE_BYTES_MAX) return;
@@ -155,7 +159,7 @@ function requireFit(folder: string, entries: readonly FolderEntry[], isMounted: 
   );
 }
 
-function named(names: readonly string[], text: string): string[] {
+function noticeForPaths(names: readonly string[], text: string): string[] {
   if (names.length === 0) return [];
   const more = names.length - NOTICE_PATHS_MAX;
   const list = names.slice(0, NOTICE_PATHS_MAX).join(", ");
@@ -170,7 +174,11 @@ function isPrivate({ stats }: FolderEntry): boolean {
  * Keeps only what is the same on every machine: name, content, and whether a file is a program. A private file may keep its
  * owner and mode too. `undefined` for a link that leads out of the folder.
  */
-function portable(root: string, local: FolderEntry, keepsOwners: boolean): BundleEntry | undefined {
+function toPortableEntry(
+  root: string,
+  local: FolderEntry,
+  keepsOwners: boolean,
+): BundleEntry | undefined {
   const { header, ...content } = archiveEntryOf(local);
   const { uid, gid, mode } = local.stats;
   const access =

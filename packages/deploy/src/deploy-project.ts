@@ -13,9 +13,9 @@ import { applyToStack, type DeployResult } from "./apply.ts";
 import { isDigest } from "./artifacts/names.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
 import {
-  deployedServices,
+  listDeployedServices,
   type Deployment,
-  deploymentOf,
+  createDeployment,
   readDeployed,
   repeatWhileDown,
 } from "./deployment.ts";
@@ -40,7 +40,7 @@ export async function deployProject(
 ): Promise<DeployResult> {
   const { model, directory } = project;
   const { onFailure, timeoutMs, message } = options;
-  const deployment = deploymentOf(client, model.name, options);
+  const deployment = createDeployment(client, model.name, options);
   // Read this first: the user may edit or commit while the builds run.
   const reading = readRevisionSource(deployment, { directory, message });
   const translated = await translate(deployment, project);
@@ -54,14 +54,14 @@ export async function deployProject(
     await data.settle();
     return await applyToStack(deployment, request, { ...options, data, source, directory });
   } catch (error) {
-    throw withPlace(error, translated.translation);
+    throw withSourceLocation(error, translated.translation);
   } finally {
     await data.close();
   }
 }
 
 /** Adds the file and line to a refusal of the managers. */
-function withPlace(error: unknown, { locateRefusal }: Translation): unknown {
+function withSourceLocation(error: unknown, { locateRefusal }: Translation): unknown {
   if (!isClientError(error) || ![400, 409, 413].includes(error.status)) return error;
   const located = locateRefusal(error.message);
   if (located === undefined) return error;
@@ -94,7 +94,7 @@ export async function shipProject(
   { sources, toSpec }: Pick<Translation, "sources" | "toSpec"> = project.translation,
 ): Promise<StackSpecJson> {
   // This request also fails early, before any build, if the node is not a manager.
-  const running = await deployedServices(deployment.client, deployment.stack);
+  const running = await listDeployedServices(deployment.client, deployment.stack);
   const tasks = new Map(running.map(({ Spec }) => [Spec.Name, Spec.TaskTemplate]));
   const images = new ImageDetails(tasks);
   const secrets = buildSecretVariables(project).map(

@@ -24,7 +24,7 @@ export interface Deployment {
   readonly emit: (event: DeployEvent) => void;
 }
 
-export function deploymentOf(
+export function createDeployment(
   client: DeployClient,
   stack: string,
   options: ApplyOptions,
@@ -50,7 +50,7 @@ export function repeatWhileDown<T>(
 }
 
 /** The services of a stack, without its one-off commands. */
-export async function deployedServices(
+export async function listDeployedServices(
   client: DeployClient,
   stack: string,
 ): Promise<ServiceJson[]> {
@@ -59,7 +59,7 @@ export async function deployedServices(
 
 /** Fetches the stack's deployed services and volumes. Volumes are included even if the stack was removed. */
 export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
-  const services = await deployedServices(client, stack);
+  const services = await listDeployedServices(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
     // The first releases had no pinned volumes.
     if (isClientError(error) && [404, 501].includes(error.status)) return [];

@@ -12,7 +12,7 @@ import { DeployError } from "./errors.ts";
 import * as limits from "./limits.ts";
 import { createOutputReporter, type ReportOutput } from "./task-output.ts";
 
-const READ = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
+const READ_OPTIONS = { timeoutMs: limits.DEPLOY_READ_TIMEOUT_MS };
 
 /**
  * Reports the progress of a revision until it is deployed and all services are ready.
@@ -36,7 +36,9 @@ export async function followRevision(
   // The next deployment can begin between two reads.
   const find = async (wanted: number, known: RevisionJson): Promise<RevisionJson | undefined> => {
     if (known.Number <= wanted) return known.Number === wanted ? known : undefined;
-    const history = await repeatWhileDown(deployment, () => client.stacks.history(name, READ));
+    const history = await repeatWhileDown(deployment, () =>
+      client.stacks.history(name, READ_OPTIONS),
+    );
     return history.find((kept) => kept.Number === wanted);
   };
   const latest = await watch.untilEnded(number);
@@ -103,14 +105,16 @@ interface Watch {
 /** Polls the stack, and reports each service whose state has changed. If progress stalls, reports why. */
 export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOptions): Watch {
   const { client, stack: name, signal, emit } = deployment;
-  const isNews = createChangeFilter();
+  const hasChanged = createChangeFilter();
   let last: StackJson | undefined;
   const explained = new Set<string>();
   let explainAtMs = Infinity;
   const read = async (): Promise<StackJson> => {
     try {
       if (last !== undefined) await sleep(limits.DEPLOY_POLL_MS, undefined, { signal });
-      return (last = await repeatWhileDown(deployment, () => client.stacks.inspect(name, READ)));
+      return (last = await repeatWhileDown(deployment, () =>
+        client.stacks.inspect(name, READ_OPTIONS),
+      ));
     } catch (cause) {
       const reason = signal.aborted ? "stopped waiting." : messageOf(cause);
       const effect = isOwn ? "The managers continue" : "Nothing was changed";
@@ -119,7 +123,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
     }
   };
   const show = ({ Services: services, Revision: revision }: StackJson): void => {
-    for (const service of services.filter((each) => isNews(revision.Number, each))) {
+    for (const service of services.filter((each) => hasChanged(revision.Number, each))) {
       emit({ type: "service", service });
       explainAtMs = performance.now() + limits.DEPLOY_EXPLAIN_AFTER_MS;
     }
@@ -127,7 +131,7 @@ export function createWatch(deployment: Deployment, { isOwn, onRead }: WatchOpti
   const explainStandstill = async (): Promise<void> => {
     if (performance.now() < explainAtMs) return;
     explainAtMs = Infinity;
-    const explanation = await client.stacks.explain(name, READ).catch(() => undefined);
+    const explanation = await client.stacks.explain(name, READ_OPTIONS).catch(() => undefined);
     const problems = explanation?.Findings.filter(({ Severity }) => Severity === "problem") ?? [];
     const findings = problems.filter(({ Text }) => {
       const key = `${last?.Revision.Number} ${Text}`;

@@ -23,10 +23,10 @@ export async function readRevisionSource(
   context: Context,
   { directory, message, timeoutMs = GIT_TIMEOUT_MS }: SourceOptions,
 ): Promise<RevisionSourceJson | undefined> {
-  const ask = (command: string) => runGit(context, command, { cwd: directory, timeout: timeoutMs });
+  const git = (command: string) => runGit(context, command, { cwd: directory, timeout: timeoutMs });
   const [log, status] = await Promise.all([
-    ask("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%s"),
-    ask("status --porcelain --untracked-files=normal"),
+    git("log -1 --no-show-signature --encoding=UTF-8 --format=%H%n%s"),
+    git("status --porcelain --untracked-files=normal"),
   ]);
   const [, commit, subject = ""] = /^([\da-f]{40}|[\da-f]{64})\n(.*)/s.exec(log.output) ?? [];
   const Message = shortLine(message ?? "") || shortLine(subject) || undefined;

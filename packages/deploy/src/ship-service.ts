@@ -3,7 +3,7 @@ import type { Project } from "@waggle/compose";
 import type { Source } from "@waggle/compose/stack";
 import type { DeployClient } from "./deploy-client.ts";
 import { shipProject, translate } from "./deploy-project.ts";
-import { type Deployment, deploymentOf } from "./deployment.ts";
+import { type Deployment, createDeployment } from "./deployment.ts";
 import type { ApplyOptions } from "./options.ts";
 import { VolumeSeeder, type TranslatedProject } from "./volumes/volume-seeder.ts";
 
@@ -21,15 +21,15 @@ export async function shipService(
   name: string,
   options: Pick<ApplyOptions, "onEvent" | "signal" | "env"> = {},
 ): Promise<StackSpecJson> {
-  const deployment = deploymentOf(client, project.model.name, options);
+  const deployment = createDeployment(client, project.model.name, options);
   const translated = await translate(deployment, project);
   const { translation } = translated;
   // Give each source a placeholder that no real image or path can equal. The placeholders left in the spec show which sources the service needs.
-  const marks = new Map(translation.sources.map((source, at) => [source, `\0${at}`]));
+  const placeholders = new Map(translation.sources.map((source, at) => [source, `\0${at}`]));
   const toSpec = (references: ReadonlyMap<Source, string>): StackSpecJson =>
-    withOnly(name, translation.toSpec(new Map([...marks, ...references])));
-  const needed = namesIn(toSpec(marks));
-  const sources = translation.sources.filter((source) => needed.includes(marks.get(source)));
+    withOnly(name, translation.toSpec(new Map([...placeholders, ...references])));
+  const needed = namesIn(toSpec(placeholders));
+  const sources = translation.sources.filter((source) => needed.includes(placeholders.get(source)));
   const spec = await shipProject(deployment, translated, { sources, toSpec });
   await fillNewVolumes(deployment, translated, spec);
   return spec;

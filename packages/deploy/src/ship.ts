@@ -4,7 +4,7 @@ import type { Source } from "@waggle/compose/stack";
 import { openDigestCache } from "./artifacts/digest-cache.ts";
 import type { ShipOptions } from "./artifacts/ship-context.ts";
 import { aborted, DeployError } from "./errors.ts";
-import { createBuilders, type ImageShipment } from "./images/engines.ts";
+import { createBuilders, type ImageShipContext } from "./images/engines.ts";
 import type { ImageDetails } from "./images/image-details.ts";
 import { resolveImage } from "./images/resolve-image.ts";
 import { CONCURRENT_SOURCES_MAX } from "./limits.ts";
@@ -20,7 +20,7 @@ export async function shipSources(
 ): Promise<Map<Source, string>> {
   const stop = new AbortController();
   const stopListening = onAbort(options.signal, () => stop.abort(aborted()));
-  const shipment: ImageShipment = {
+  const shipment: ImageShipContext = {
     ...options,
     cache: await openDigestCache(options.env),
     builders: createBuilders(options),
@@ -67,7 +67,7 @@ function lacksLeader({ reason }: ClientError): boolean {
   return reason === "leader-unavailable" || reason === "unknown-outcome";
 }
 
-async function ship(shipment: ImageShipment, source: Source): Promise<string> {
+async function ship(shipment: ImageShipContext, source: Source): Promise<string> {
   switch (source.kind) {
     case "image":
       return resolveImage(shipment, source);

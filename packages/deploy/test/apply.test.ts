@@ -1,7 +1,7 @@
 import type { Client } from "@waggle/client";
 import { expect, test, vi } from "vitest";
 import { applyToStack } from "../src/apply.ts";
-import { deploymentOf } from "../src/deployment.ts";
+import { createDeployment } from "../src/deployment.ts";
 import { isDeployError, type RollbackOptions, rollBackStack } from "../src/index.ts";
 
 const FAILURE = { Service: "web", Message: "exit code 7" };
@@ -72,7 +72,7 @@ test.each([
   const { stacks, events } = setup({ Number: 2, State: "deployed" });
   stacks.plan.mockResolvedValue({ Version: 1, Changes: [], Warnings: [], RecordsSource: records });
   const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
-  const deployment = deploymentOf({ stacks } as unknown as Client, "shop", { onEvent });
+  const deployment = createDeployment({ stacks } as unknown as Client, "shop", { onEvent });
   await applyToStack(deployment, {}, { message: "new", source: { Message: "new" } });
   expect(events.includes("notice")).toBe(sent === undefined);
   expect(stacks.plan).toHaveBeenCalledWith("shop", {});
@@ -84,7 +84,7 @@ test("a deployed commit that Git does not find is a warning before the question"
   const Present = { Source: { Commit: "a".repeat(40) } };
   stacks.plan.mockResolvedValue({ Changes: [{}], Warnings: [], RecordsSource: true, Present });
   const onEvent: RollbackOptions["onEvent"] = ({ type }) => events.push(type);
-  const deployment = deploymentOf({ stacks } as unknown as Client, "shop", { onEvent });
+  const deployment = createDeployment({ stacks } as unknown as Client, "shop", { onEvent });
   const options = { source: { Commit: "b".repeat(40) }, directory: "/", confirm: () => false };
   await expect(applyToStack(deployment, {}, options)).rejects.toMatchObject({ code: "declined" });
   expect(events).toContain("warning");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ClientError } from "@waggle/client";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deploymentOf, repeatWhileDown } from "../src/deployment.ts";
+import { createDeployment, repeatWhileDown } from "../src/deployment.ts";
 import { createLaptop, createManager, folderWith } from "./shipping.ts";
 
 const FILES = {
@@ -124,7 +124,7 @@ test("an upload is repeated after a lost connection or leader, but not after a r
   const { client, shipFolder, layersOf } = await setup();
   const folder = await folderWith({ "a b/größe.txt": "", [`${"long".repeat(50)}/x`]: "" });
   const ship = (): Promise<string> =>
-    repeatWhileDown(deploymentOf(client, "shop", {}), () => shipFolder(folder));
+    repeatWhileDown(createDeployment(client, "shop", {}), () => shipFolder(folder));
   const upload = vi.spyOn(client.artifacts, "upload");
   upload.mockRejectedValueOnce(new ClientError("refused", "no room", { status: 503 }));
   await expect(ship()).rejects.toThrow("shop_api: no room. No service was changed.");

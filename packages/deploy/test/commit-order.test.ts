@@ -36,10 +36,10 @@ test.each([
   ["shallow", "b", "2021", /^none$/],
   ["shallow", "a", "2019", /^none$/],
 ])("in the clone %s, c replaces %s, deployed in %s: %s", async (clone, running, year, text) => {
-  const present = { Source: { Commit: git(`rev-parse ${running}`) }, CreatedAt: year };
+  const current = { Source: { Commit: git(`rev-parse ${running}`) }, CreatedAt: year };
   const warning = await commitOrderWarning(
     { env, signal: AbortSignal.any([]) },
-    { directory: join(folder, clone), commit: git("rev-parse c"), present },
+    { directory: join(folder, clone), commit: git("rev-parse c"), current },
   );
   expect(warning ?? "none").toMatch(text);
 });

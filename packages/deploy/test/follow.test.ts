@@ -1,6 +1,6 @@
 import type { Client } from "@waggle/client";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deploymentOf } from "../src/deployment.ts";
+import { createDeployment } from "../src/deployment.ts";
 import { followRevision } from "../src/follow.ts";
 import type { DeployEvent } from "../src/index.ts";
 
@@ -27,7 +27,7 @@ async function follow(lastLine: string, stepMs = 0): Promise<string[]> {
   const events: string[] = [];
   const onEvent = (event: DeployEvent) =>
     events.push(event.type === "task-output" ? event.lines.join() : event.type);
-  await expect(followRevision(deploymentOf(client, "shop", { onEvent }), 1)).rejects.toThrow(
+  await expect(followRevision(createDeployment(client, "shop", { onEvent }), 1)).rejects.toThrow(
     "revision 1 of shop failed",
   );
   return events;

@@ -8,7 +8,7 @@ import { type Client, ClientError, type RequestOptions } from "@waggle/client";
 import { applyDelta, decodeBlocks, writeIndex } from "@waggle/client/internal/packing";
 import type { Source } from "@waggle/compose/stack";
 import { onTestFinished } from "vitest";
-import { deploymentOf } from "../src/deployment.ts";
+import { createDeployment } from "../src/deployment.ts";
 import type { DeployEvent } from "../src/events.ts";
 import type { ImageDetails } from "../src/images/image-details.ts";
 import { shipSources } from "../src/ship.ts";
@@ -33,7 +33,7 @@ export async function folderWith(files: Readonly<Record<string, string>> = {}): 
 export async function createLaptop(client: Client, env: Readonly<Record<string, string>> = {}) {
   const home = await folderWith();
   const events: DeployEvent[] = [];
-  const deployment = deploymentOf(client, "shop", {
+  const deployment = createDeployment(client, "shop", {
     env: { HOME: home, PATH: home, DOCKER_HOST: `unix://${home}/none.sock`, ...env },
     onEvent: (event) => events.push(event),
   });

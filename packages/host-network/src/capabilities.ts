@@ -124,12 +124,12 @@ async function missingTunnels(
     await system.run("ip", ["link", "del", device]);
     return undefined;
   }
-  const said = errors.trim().replaceAll("\n", " ");
-  if (/not permitted/i.test(said)) {
+  const errorText = errors.trim().replaceAll("\n", " ");
+  if (/not permitted/i.test(errorText)) {
     const reason = "Creating network devices requires root or the capability CAP_NET_ADMIN.";
     return { reason, missing: { kind: "root" } };
   }
-  const reason = `The kernel does not support VXLAN (${said}): load or install its module vxlan.`;
+  const reason = `The kernel does not support VXLAN (${errorText}): load or install its module vxlan.`;
   return { reason, missing: { kind: "kernel-module", name: "vxlan" } };
 }
 
@@ -141,7 +141,7 @@ async function missingTableFeature(
   const commands = `${tableCommands(ipv4Table(probe)).join("\n")}\n`;
   const { exitCode, errors } = await system.run("nft", ["-c", "-f", "-"], commands);
   if (exitCode === 0) return undefined;
-  const [said = ""] = errors.split("\n");
-  const reason = `nftables does not support a required feature (${said}): use Linux 5.9 and nft 1.0.2 or later.`;
+  const [errorText = ""] = errors.split("\n");
+  const reason = `nftables does not support a required feature (${errorText}): use Linux 5.9 and nft 1.0.2 or later.`;
   return { reason };
 }

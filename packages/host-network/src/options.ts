@@ -12,10 +12,10 @@ export interface HostNetworkLogger {
 }
 
 /** A program that answers DNS queries with the last names while no process manages the networks. */
-export interface NameStandInOptions {
+export interface FallbackDnsOptions {
   /** Absolute path of the file for the names. The fallback DNS server ends when it is deleted. */
   readonly file: string;
-  /** A program that calls `runNameStandIn` with its further arguments. */
+  /** A program that calls `runFallbackDns` with its further arguments. */
   readonly command: readonly [string, ...string[]];
 }
 
@@ -41,7 +41,7 @@ export interface HostNetworkOptions {
   /** DNS servers for external names, as `ADDRESS` or `ADDRESS:PORT`. Default: those of this host. */
   readonly resolvers?: readonly string[];
   /** A fallback DNS server that starts when this process is killed, or closes with `keep`. Default: none. */
-  readonly standIn?: NameStandInOptions;
+  readonly standIn?: FallbackDnsOptions;
   /**
    * Whether the rest of a change is applied if an item is invalid, unsupported, or in conflict with another one. That item
    * then waits in `obstacles`. Default: no, the whole change is refused.

@@ -15,7 +15,11 @@ import { addressOfFirst, createSwarm, joinSwarm, type NewNodeOptions } from "./s
 import { findSwarm, type FoundSwarm } from "./swarm/find-swarm.ts";
 import { retireFormerNodes } from "./swarm/former-nodes.ts";
 import { contextOfSession, nameOf, recordAddress } from "./swarm/inventory.ts";
-import { meetOnlyNode, moveNode, type Mover } from "./swarm/change-address.ts";
+import {
+  ensureOnlyNodeReachable,
+  changeNodeAddress,
+  type AddressChangeDependencies,
+} from "./swarm/change-address.ts";
 import { canConnect, checkPorts } from "./swarm/ports.ts";
 import { awaitReady, warnOfManagerCount } from "./swarm/roles.ts";
 
@@ -71,7 +75,7 @@ export async function addMachine(
       "invalid-argument",
       "--encrypt and --no-encrypt apply only to a new swarm. Nothing was changed. See `swarm-node update --help` for this one.",
     );
-  const addition: AddContext = {
+  const context: AddContext = {
     session,
     options,
     swarm,
@@ -79,26 +83,24 @@ export async function addMachine(
     addresses: await findAddresses(ssh, facts),
     login: await RemoteShell.open(ssh, facts, session, options.sudo),
   };
-  const installed = await install(addition);
+  const installed = await install(context);
   if (swarm.type === "unknown") await reconnectManagers(ssh, managers, session, options.openPorts);
   await withMachines([ssh], signal, async (client) => {
-    const machine = { ...addition, ...installed, client };
+    const machine = { ...context, ...installed, client };
     if (swarm.type === "serving")
-      return withMachines(managers, signal, (manager) => enter(machine, manager));
+      return withMachines(managers, signal, (manager) => enrollMachine(machine, manager));
     await bootstrapSwarm(machine);
-    return enter(machine, client);
+    return enrollMachine(machine, client);
   });
 }
 
-async function install(
-  addition: AddContext,
-): Promise<Pick<InstalledMachine, "setup" | "encrypts">> {
-  const { session, options, swarm, login, addresses } = addition;
+async function install(context: AddContext): Promise<Pick<InstalledMachine, "setup" | "encrypts">> {
+  const { session, options, swarm, login, addresses } = context;
   const { facts, ssh, isRoot } = login;
   const own = addressOfFirst(options, addresses) ?? options.listenAddr ?? "";
   const demanded = swarm.type === "serving" ? swarm.encrypts : options.encrypt;
   let encrypts = isRoot && (demanded ?? isPublicAddress(await resolveAddress(own, facts)));
-  const setup = await addition.installer.install(login, async () => {
+  const setup = await context.installer.install(login, async () => {
     const mustRestart = await offerPrograms(login, { encrypts, install: options.install }, session);
     if (!mustRestart && missingForEncryption(facts).length > 0) encrypts = false;
     if (demanded === true && !encrypts && (isRoot || swarm.type !== "serving"))
@@ -143,10 +145,10 @@ async function bootstrapSwarm(machine: InstalledMachine): Promise<void> {
   await createSwarm(newcomer, machine.encrypts, machine.session);
 }
 
-async function enter(machine: InstalledMachine, manager: Client): Promise<void> {
+async function enrollMachine(machine: InstalledMachine, manager: Client): Promise<void> {
   const { session, options, client, login, addresses, installer, setup } = machine;
   const { ssh } = login;
-  const mover = { installer, manager, session };
+  const deps = { installer, manager, session };
   const { Name: hostname, Swarm: own } = await client.info();
   if (own.LocalNodeState === "locked") await awaitReady(ssh, manager, session);
   // Rejoin only if the swarm is serving: otherwise a removed manager's Raft log may be the last copy of the state.
@@ -156,15 +158,15 @@ async function enter(machine: InstalledMachine, manager: Client): Promise<void> 
     await client.swarm.leave({ force: true });
   }
   const id = isRemoved ? "" : own.NodeID;
-  const marks = {
+  const identity = {
     id,
     url: ssh.address.url,
     hostname,
     addresses: [addresses.inner, addresses.outer],
   };
-  const lost = await retireFormerNodes(manager, marks, session);
+  const lost = await retireFormerNodes(manager, identity, session);
   const listenAddr = options.listenAddr ?? setup.besideDocker?.listenAddr;
-  const entrant = {
+  const admission = {
     ...options,
     login,
     nodeId: id,
@@ -174,9 +176,9 @@ async function enter(machine: InstalledMachine, manager: Client): Promise<void> 
   };
   // Check ports only against nodes that are already members: one that joins concurrently may not have opened its firewall for this machine yet.
   const earlier = new Set((await manager.nodes.list()).map(({ ID }) => ID));
-  const node = await admit(entrant, mover, async (reopen) => {
-    if (id === "") await join(machine, mover, reopen);
-    else await moveNode(login, { ...options, besideDocker: setup.besideDocker }, mover);
+  const node = await admit(admission, deps, async (reopen) => {
+    if (id === "") await join(machine, deps, reopen);
+    else await changeNodeAddress(login, { ...options, besideDocker: setup.besideDocker }, deps);
     const ready = await awaitReady(ssh, manager, session);
     await recordAddress(manager, ready, ssh.address);
     return ready;
@@ -194,19 +196,19 @@ async function enter(machine: InstalledMachine, manager: Client): Promise<void> 
 /** Joins the machine to the swarm. @param reopen - Updates the firewalls, because the swarm's only node may move. */
 async function join(
   machine: InstalledMachine,
-  mover: Mover,
+  deps: AddressChangeDependencies,
   reopen: () => Promise<void>,
 ): Promise<void> {
   const { session, options, client, login, addresses, setup } = machine;
-  const [only, ...others] = await mover.manager.nodes.list();
+  const [only, ...others] = await deps.manager.nodes.list();
   const reaches = async (host: string, port: string): Promise<boolean> =>
     host !== addresses.inner && canConnect(login, setup.node, host, port);
   if (only !== undefined && others.length === 0) {
-    await meetOnlyNode(only, reaches, mover);
+    await ensureOnlyNodeReachable(only, reaches, deps);
     await reopen();
   }
   const newcomer = { ...options, client, addresses, besideDocker: setup.besideDocker };
-  await joinSwarm(newcomer, mover.manager, session);
+  await joinSwarm(newcomer, deps.manager, session);
 }
 
 async function warnOfClearText(

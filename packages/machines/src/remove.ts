@@ -20,7 +20,7 @@ import {
   addressIn,
   contextOfSession,
   findMembers,
-  infoOf,
+  fetchNodeInfo,
   isNamed,
   nameOf,
 } from "./swarm/inventory.ts";
@@ -86,7 +86,7 @@ export async function removeMachine(
     const machines = managers.map((url) => new Ssh(readSshAddress(url), env));
     await withMachines(machines, signal, async (client) => {
       if (force) await options.beforeForcedRemoval?.(client, node.ID);
-      await takeOut(client, node, { force, leave, session });
+      await decommissionNode(client, node, { force, leave, session });
     });
   }
   if (node !== undefined) await changeMachines(session.context, withoutMachine, env);
@@ -117,7 +117,7 @@ async function listNodes(session: Session): Promise<NodeJson[]> {
 
 /** Fetches the swarm status of the machine's node, or `undefined` if no node responds. */
 async function fetchSwarmInfo(ssh: Ssh, session: Session): Promise<SwarmInfoJson | undefined> {
-  return (await infoOf(ssh, session).catch(() => undefined))?.Swarm;
+  return (await fetchNodeInfo(ssh, session).catch(() => undefined))?.Swarm;
 }
 
 function isMember(own: SwarmInfoJson | undefined): boolean {
@@ -188,17 +188,17 @@ function requireRemainingSwarm(node: NodeJson, nodes: readonly NodeJson[], force
     );
 }
 
-interface TakeOutOptions {
+interface DecommissionOptions {
   readonly force: boolean;
   /** Lets the node on the machine leave its swarm. */
   readonly leave: () => Promise<void>;
   readonly session: Session;
 }
 
-async function takeOut(
+async function decommissionNode(
   client: Client,
   node: NodeJson,
-  { force, leave, session }: TakeOutOptions,
+  { force, leave, session }: DecommissionOptions,
 ): Promise<void> {
   const name = nameOf(node);
   const drained = "It is drained, and still in the swarm.";

@@ -12,7 +12,7 @@ import {
   addressIn,
   contextOfSession,
   findMembers,
-  infoOf,
+  fetchNodeInfo,
   isNamed,
   nameOf,
   recordAddress,
@@ -39,11 +39,11 @@ export function inUpdateOrder(nodes: readonly NodeJson[]): NodeJson[] {
 /** The managers that are unavailable, if the swarm would lose its quorum without this node too. */
 export function missingForQuorum(nodes: readonly NodeJson[], id: string): NodeJson[] {
   const managers = nodes.filter(isManager);
-  const away = managers.filter((node) => node.ID !== id && !isReady(node));
+  const unavailable = managers.filter((node) => node.ID !== id && !isReady(node));
   const isNeeded = managers.some((node) => node.ID === id && isReady(node));
-  const remaining = managers.length - away.length - 1;
+  const remaining = managers.length - unavailable.length - 1;
   const keepsQuorum = remaining > managers.length / 2;
-  return isNeeded && !keepsQuorum ? away : [];
+  return isNeeded && !keepsQuorum ? unavailable : [];
 }
 
 /** The messages of the conditions that the node did not have before. Low disk space is not the fault of a release. */
@@ -108,7 +108,8 @@ async function choose(
   const chosen = new Set<NodeJson>();
   for (const name of names) {
     const address = addressIn(name);
-    const own = address && (await infoOf(new Ssh(address, session.env, "now"), session)).Swarm;
+    const own =
+      address && (await fetchNodeInfo(new Ssh(address, session.env, "now"), session)).Swarm;
     const found = nodes.filter((node) => (own ? node.ID === own.NodeID : isNamed(node, name)));
     if (found.length === 0)
       throw new MachineError(
@@ -147,7 +148,7 @@ async function logIn(
   return logins;
 }
 
-interface Updating {
+interface UpdateContext {
   readonly client: Client;
   readonly installer: Installer;
   readonly session: Session;
@@ -157,15 +158,15 @@ interface Updating {
 async function updateOne(
   node: NodeJson,
   login: RemoteShell,
-  { client, installer, session, options }: Updating,
+  { client, installer, session, options }: UpdateContext,
 ): Promise<void> {
-  const away = await untilNone(session, async () =>
+  const unavailable = await untilNone(session, async () =>
     isManager(node) ? missingForQuorum(await client.nodes.list(), node.ID) : [],
   );
-  if (away.length > 0)
+  if (unavailable.length > 0)
     throw new MachineError(
       "needed",
-      `its restart would cost the quorum, because these managers are away: ${away.map(nameOf).join(", ")}. It was not changed.`,
+      `its restart would cost the quorum, because these managers are away: ${unavailable.map(nameOf).join(", ")}. It was not changed.`,
     );
   if (options.force !== true) await awaitHealthyClusters(client, node, session);
   // With autolock, a manager needs this key after its restart.
@@ -176,7 +177,7 @@ async function updateOne(
       "foreign-node",
       "its node was not started by `machine add`, and still has its release. Restart it yourself.",
     );
-  if (key !== "" && (await infoOf(login.ssh, session)).Swarm.LocalNodeState === "locked")
+  if (key !== "" && (await fetchNodeInfo(login.ssh, session)).Swarm.LocalNodeState === "locked")
     await withMachines([login.ssh], session.signal, ({ swarm }) => swarm.unlock(key));
   await recordAddress(client, await awaitReady(login.ssh, client, session), login.ssh.address);
   const problems = await untilNone(session, async () =>
@@ -193,11 +194,11 @@ async function awaitHealthyClusters(
   session: Session,
 ): Promise<void> {
   const whenWhole = untilNone(session, () => findDegradedClusters(client, node));
-  const weak = await withProgress(session, () => "a cluster lacks a member", whenWhole);
-  if (weak.length > 0)
+  const degraded = await withProgress(session, () => "a cluster lacks a member", whenWhole);
+  if (degraded.length > 0)
     throw new MachineError(
       "needed",
-      `it was not changed. ${weak.join(" ")} To update it all the same, add --force.`,
+      `it was not changed. ${degraded.join(" ")} To update it all the same, add --force.`,
     );
 }
 

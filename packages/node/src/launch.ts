@@ -41,7 +41,7 @@ export interface LaunchedNode<Api> {
  */
 export async function launchNode<Api extends { close(): Promise<void> }>(
   options: LaunchOptions,
-  serve: (ports: EnginePorts) => Promise<Api>,
+  serve: (deps: EnginePorts) => Promise<Api>,
 ): Promise<LaunchedNode<Api>> {
   const { dataDirectory, platform, logger } = options;
   const listen =

@@ -8,7 +8,7 @@ import { KNOWN_PEERS_FILE } from "./peer/gossip/known-peers.ts";
 import { ADDRESS_FILE } from "./peer/network/address-record.ts";
 import type { NodeNetwork } from "./peer/network/node-network.ts";
 import { WIREGUARD_KEY_FILE } from "./task-networks/overlay/stored-key.ts";
-import { endRelay } from "./task-networks/relay/start-node-relay.ts";
+import { stopLeftoverRelay } from "./task-networks/relay/start-node-relay.ts";
 
 /** The folder of the Raft log and snapshots of a new manager. */
 const FIRST_LOG_FOLDER = "raft";
@@ -39,7 +39,7 @@ export function logFolderOf({ logFolder }: ManagerKeys): string {
 }
 
 /** The path of the file that reveals a lost log. */
-export function witnessOf(dataDirectory: string, manager: ManagerKeys): string {
+export function witnessFilePath(dataDirectory: string, manager: ManagerKeys): string {
   return join(dataDirectory, `witness-${logFolderOf(manager)}.${manager.raftId}`);
 }
 
@@ -58,7 +58,7 @@ export async function deleteLogs(
   dataDirectory: string,
   keep: readonly string[] = [],
 ): Promise<void> {
-  for (const name of await namesIn(disk, dataDirectory)) {
+  for (const name of await listDirectory(disk, dataDirectory)) {
     const folder = WITNESS.exec(name)?.[1] ?? name;
     if (!LOG_FOLDER.test(folder) || keep.includes(folder)) continue;
     await disk.remove(join(dataDirectory, name));
@@ -66,11 +66,11 @@ export async function deleteLogs(
 }
 
 /** The folders of all Raft logs in the data directory. */
-export async function logFolders(disk: Disk, directory: string): Promise<readonly string[]> {
-  return (await namesIn(disk, directory)).filter((name) => LOG_FOLDER.test(name));
+export async function listLogFolders(disk: Disk, directory: string): Promise<readonly string[]> {
+  return (await listDirectory(disk, directory)).filter((name) => LOG_FOLDER.test(name));
 }
 
-async function namesIn(disk: Disk, directory: string): Promise<readonly string[]> {
+async function listDirectory(disk: Disk, directory: string): Promise<readonly string[]> {
   try {
     return await disk.list(directory);
   } catch (error) {
@@ -90,7 +90,7 @@ export async function deleteMemberData(
 ): Promise<void> {
   await removeIdentity(disk, dataDirectory);
   await deleteLogs(disk, dataDirectory);
-  await endRelay(disk, dataDirectory);
+  await stopLeftoverRelay(disk, dataDirectory);
   for (const name of MEMBER_FILES) {
     if (!keep.includes(name)) await disk.remove(join(dataDirectory, name));
   }

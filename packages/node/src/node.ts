@@ -48,7 +48,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       program,
       logger,
     };
-    const node = await launchNode(settings, (ports) => serveApi(ports, sockets));
+    const node = await launchNode(settings, (deps) => serveApi(deps, sockets));
     const nodeId = (node.state.member?.identity ?? node.state.locked)?.nodeId;
     logger.info("node started", { socketPath: node.api.socketPath, nodeId });
     let stopped: Promise<void> | undefined;

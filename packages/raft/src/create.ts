@@ -34,7 +34,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
     const watchdog = new Watchdog(resolved);
     const { initial, identity } = await watchdog.watch(
       "the store's first write",
-      prepare(store, resolved),
+      prepareStore(store, resolved),
     );
     const { snapshot } = initial;
     if (snapshot !== undefined) {
@@ -72,7 +72,7 @@ export async function createRaftNode(options: RaftNodeOptions): Promise<RaftNode
 /**
  * Returns the content of the store. For a new group, first stores the initial state, which is the same on all members.
  */
-async function prepare(
+async function prepareStore(
   store: RaftStore,
   { id, bootstrap, logger }: ResolvedOptions,
 ): Promise<{ readonly initial: InitialState; readonly identity: StoredIdentity }> {
@@ -90,7 +90,7 @@ async function prepare(
   const state = isEmpty && bootstrap !== undefined ? bootstrapState(bootstrap.voters) : stored;
   if (state !== stored && state.snapshot !== undefined) {
     identity = await createIdentity(store, state.snapshot.confState.voters);
-    await store.saveSnapshot(state.snapshot, nothing(), { truncateLog: true });
+    await store.saveSnapshot(state.snapshot, emptySnapshot(), { truncateLog: true });
   }
   const completed = completeHardState(state);
   if (completed !== stored && completed.hardState !== undefined) {
@@ -117,6 +117,6 @@ function completeHardState(state: InitialState): InitialState {
   };
 }
 
-async function* nothing(): AsyncGenerator<Uint8Array> {
+async function* emptySnapshot(): AsyncGenerator<Uint8Array> {
   // The initial snapshot is empty.
 }

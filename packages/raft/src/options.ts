@@ -302,8 +302,8 @@ function resolveDynamicNumber(
 ): () => number {
   const given = option ?? tuning.fallback;
   if (typeof given === "function") {
-    const ask = guardNumber(given, tuning);
-    return () => Math.max(minimum, Math.trunc(ask()));
+    const getValue = guardNumber(given, tuning);
+    return () => Math.max(minimum, Math.trunc(getValue()));
   }
   checkInteger(tuning.name, given, minimum);
   return () => given;

@@ -106,7 +106,7 @@ export async function recoverGroup<R>(options: RecoverGroupOptions<R>): Promise<
   checkType("options", options, "object");
   const { from, id } = options;
   checkMethods("from", from, ["initial", "close"]);
-  const { highestTerm, ...found } = await closing(from, async () => {
+  const { highestTerm, ...found } = await useAndClose(from, async () => {
     const stored = from.initial();
     const log = describeLog(stored);
     checkOptions(options);
@@ -147,7 +147,7 @@ export async function restoreGroup<R>(
   if (options.dryRun === true) return start;
   const store = await options.to();
   checkMethods("the result of to()", store, ["initial", "append", "close"]);
-  await closing(store, async () => {
+  await useAndClose(store, async () => {
     const { hardState, snapshot, entries } = loadInitialState(store, "to()");
     if ((hardState ?? snapshot ?? entries[0]) !== undefined) {
       throw invalid("the store for the new group already has a log; pass an empty one");
@@ -242,16 +242,16 @@ async function replay<R>(
 ): Promise<void> {
   const stateMachine = new GuardedMachine(given);
   const restored = snapshot && (await restore({ store, stateMachine }, snapshot));
-  let turnEndMs = clock.now() + RECOVERY_SLICE_MS;
+  let sliceEndMs = clock.now() + RECOVERY_SLICE_MS;
   for (const { index, kind, data } of entries) {
     if (index <= (restored?.index ?? 0) || kind !== "normal" || data.byteLength === 0) continue;
     await applyOne(stateMachine, { index, data });
-    if (clock.now() < turnEndMs) continue;
+    if (clock.now() < sliceEndMs) continue;
     await new Promise<void>((resolve) => {
       if (clock.soon === undefined) clock.setTimer(0, resolve);
       else clock.soon(resolve);
     });
-    turnEndMs = clock.now() + RECOVERY_SLICE_MS;
+    sliceEndMs = clock.now() + RECOVERY_SLICE_MS;
   }
 }
 
@@ -276,7 +276,7 @@ function machineFailed(where: string, error: unknown): RaftNodeError {
   return new RaftNodeError("state-machine", message, { cause });
 }
 
-async function closing<T>(store: RaftStore, use: () => Promise<T>): Promise<T> {
+async function useAndClose<T>(store: RaftStore, use: () => Promise<T>): Promise<T> {
   const result = await use().catch(async (error: unknown) => {
     // The caller must see the first error.
     await store.close().catch(() => undefined);

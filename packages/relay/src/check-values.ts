@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { messageOf, RelayError } from "./errors.ts";
 import type { HostCertificate, Route, TrustedProxies } from "./http-types.ts";
-import { listOf } from "./http/routing/origin.ts";
+import { toSubnetList } from "./http/routing/origin.ts";
 import { HOLD_MS_MAX, ID_LENGTH_MAX, PROXY_SUBNETS_MAX } from "./limits.ts";
 import type { Address, Listener, Peer, Target } from "./types.ts";
 
@@ -65,7 +65,7 @@ export function problemOfProxies(proxies: TrustedProxies): string | undefined {
   try {
     checkInteger("the number of subnets", proxies.subnets.length, [0, PROXY_SUBNETS_MAX]);
     checkOneOf("proxyProtocol", proxies.proxyProtocol ?? "optional", ["optional", "required"]);
-    listOf(proxies);
+    toSubnetList(proxies);
     return undefined;
   } catch (error) {
     return `the trusted proxies are invalid: ${messageOf(error)}`;

@@ -58,7 +58,7 @@ export function createAgent(options: AgentOptions): Agent {
 
 class NodeAgent implements Agent {
   readonly logs: AgentLogs;
-  readonly #logKeeper: LogRetainer | undefined;
+  readonly #logRetainer: LogRetainer | undefined;
   readonly #options: AgentOptions;
   readonly #clock: AgentClock;
   readonly #logger: AgentLogger;
@@ -66,7 +66,7 @@ class NodeAgent implements Agent {
   readonly #managers: ManagerList;
   readonly #reporter: StatusReporter;
   readonly #session: SessionLoop;
-  readonly #contact: IsolationDetector;
+  readonly #isolation: IsolationDetector;
   readonly #dependencies: Dependencies;
   readonly #stopped = new AbortController();
   readonly #lastDescriptions = new Map<string, ExecutorDescription>();
@@ -89,7 +89,7 @@ class NodeAgent implements Agent {
     const { keptLogsDirectory: folder } = options;
     const store = folder === undefined ? undefined : new RetainedLogStore(folder, clock);
     this.logs = new AgentLogs({ store, clock, held: () => this.#worker?.held() ?? [] });
-    this.#logKeeper = store && new LogRetainer(store, clock, this.#logger);
+    this.#logRetainer = store && new LogRetainer(store, clock, this.#logger);
     this.#managers = createManagerList(options.initialManagers);
     this.#reporter = new StatusReporter(clock);
     this.#dependencies = new Dependencies({
@@ -99,11 +99,11 @@ class NodeAgent implements Agent {
       isInUse: (networkId) => this.#worker?.usesNetwork(networkId) === true,
       onUpdate: (update) => this.#networksChanged(update),
     });
-    this.#contact = new IsolationDetector({
+    this.#isolation = new IsolationDetector({
       directory: options.directory,
       files: options.recordFiles ?? nodeRecordFiles,
       bootId: options.bootId ?? readBootId,
-      expectsNothing: () => this.#isRemoved || this.#session.expectsNothing(),
+      isSilenceExpected: () => this.#isRemoved || this.#session.isSilenceExpected(),
       clock,
       logger: this.#logger,
       emit: (event) => this.#emit(event),
@@ -121,7 +121,7 @@ class NodeAgent implements Agent {
       logger: this.#logger,
       random: options.random ?? Math.random,
       emit: (event) => this.#emit(event),
-      onContact: () => this.#contact.heard(),
+      onContact: () => this.#isolation.recordContact(),
       onTrust: options.onTrust,
       swarmSize: options.swarmSize,
       slowdown: options.slowdown,
@@ -142,7 +142,7 @@ class NodeAgent implements Agent {
     const store = await openTaskStore(directory, recordFiles);
     const { tasks, damaged } = await store.load();
     const { signal } = this.#stopped;
-    await this.#contact.open(signal);
+    await this.#isolation.open(signal);
     if (this.#isStopping()) return;
     for (const record of damaged) this.#logger.warn("ignored a damaged task record", record);
     const records = new RecordWriter({
@@ -163,7 +163,7 @@ class NodeAgent implements Agent {
       },
     });
     void this.#disk.watch(signal);
-    this.#logKeeper?.watch(signal);
+    this.#logRetainer?.watch(signal);
     void repeat({ clock, intervalMs: LEFTOVERS_INTERVAL_MS, signal }, () =>
       this.#worker?.clearLeftovers(),
     );
@@ -171,7 +171,7 @@ class NodeAgent implements Agent {
       executors,
       files: this.#dependencies.files,
       records,
-      logKeeper: this.#logKeeper,
+      logKeeper: this.#logRetainer,
       conditions: () => this.#conditions,
       node: () => {
         const { hostname, platform } = this.#options.describe();
@@ -186,7 +186,7 @@ class NodeAgent implements Agent {
       whyNotReady: this.#options.whyNotReady,
     });
     this.#worker = worker;
-    worker.restore(tasks, { isRebooted: this.#contact.interruption === "reboot" });
+    worker.restore(tasks, { isRebooted: this.#isolation.interruption === "reboot" });
     this.#meter = new UsageMeter({
       running: () => worker.running(),
       read: (taskId, options) => worker.usage(taskId, options),
@@ -209,7 +209,9 @@ class NodeAgent implements Agent {
     };
     const hasEnded = (taskId: string): boolean => this.#worker?.hasEnded(taskId) === true;
     const keepLog = async (taskId: string): Promise<void> =>
-      this.#logKeeper?.early(this.#worker?.held().find((each) => each.task().id === taskId));
+      this.#logRetainer?.retainEarly(
+        this.#worker?.held().find((each) => each.task().id === taskId),
+      );
     await this.#forExecutors((executor) => executor.open?.({ onChange, hasEnded, keepLog }));
   }
 
@@ -296,7 +298,7 @@ class NodeAgent implements Agent {
   }
 
   aloneSinceMs(): number | undefined {
-    return this.#contact.aloneSinceMs;
+    return this.#isolation.aloneSinceMs;
   }
 
   taskLogs(taskId: string, options: LogOptions): AsyncIterable<LogLine> {
@@ -320,16 +322,18 @@ class NodeAgent implements Agent {
   }
 
   volumeAccess(options: StepOptions): Promise<VolumeAccess> {
-    return this.#ofEngine((executor) => executor.volumes?.(options));
+    return this.#firstExecutorAccess((executor) => executor.volumes?.(options));
   }
 
   dataAccess(options: StepOptions): Promise<NodeDataAccess> {
-    return this.#ofEngine((executor) => executor.data?.(options));
+    return this.#firstExecutorAccess((executor) => executor.data?.(options));
   }
 
-  async #ofEngine<T>(ask: (executor: Executor) => Promise<T | undefined> | undefined): Promise<T> {
+  async #firstExecutorAccess<T>(
+    request: (executor: Executor) => Promise<T | undefined> | undefined,
+  ): Promise<T> {
     for (const executor of this.#options.executors) {
-      const access = await ask(executor);
+      const access = await request(executor);
       if (access !== undefined) return access;
     }
     throw new TaskAccessError("unavailable", "it has no Docker Engine");
@@ -372,10 +376,10 @@ class NodeAgent implements Agent {
       this.#dependencies.apply({ type: "assignments", mode: "complete", tasks: [] });
   }
 
-  #runAlone(): void {
+  #runIsolated(): void {
     const { resumeTasks = "none", isCutOff = () => false } = this.#options;
     this.#reporter.pause();
-    this.#worker?.beginRestarts({ resumeTasks, isCutOff, contact: this.#contact });
+    this.#worker?.beginRestarts({ resumeTasks, isCutOff, contact: this.#isolation });
   }
 
   #emit(event: AgentEvent): void {
@@ -390,7 +394,7 @@ class NodeAgent implements Agent {
       void this.#leaveRemovedSwarm(event.reason);
     }
     if (event.type === "managers:lost") void this.#dependencies.restore("disk");
-    if (event.type === "managers:lost") this.#runAlone();
+    if (event.type === "managers:lost") this.#runIsolated();
     if (event.type === "managers:returned") {
       this.#worker?.endRestarts();
       this.#reporter.resume();

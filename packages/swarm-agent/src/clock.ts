@@ -35,7 +35,7 @@ export function monotonicMs(clock: AgentClock): number {
 }
 
 /** The timers for periodic checks, by {@link AgentClock.setCheckTimer}. */
-export function checkTimers(clock: AgentClock): Pick<AgentClock, "setTimer"> {
+export function coalescedTimers(clock: AgentClock): Pick<AgentClock, "setTimer"> {
   return {
     setTimer: (delayMs, run) => clock.setCheckTimer?.(delayMs, run) ?? clock.setTimer(delayMs, run),
   };

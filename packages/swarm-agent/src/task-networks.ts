@@ -44,7 +44,7 @@ export interface TaskNetworks {
 }
 
 /** Sorts internal networks last, because the first network provides the default route. */
-export function inOrder(networks: readonly TaskNetwork[]): readonly TaskNetwork[] {
+export function sortInternalLast(networks: readonly TaskNetwork[]): readonly TaskNetwork[] {
   return networks.toSorted((a, b) => Number(a.internal) - Number(b.internal));
 }
 

@@ -52,7 +52,7 @@ export function createClient<T extends CallTable<T>, O = never>(
     client[method] = async (request: unknown, options?: O) => {
       const received = await send(method as keyof T & string, request, options);
       try {
-        return answer === undefined ? received : checked(answer, received, method);
+        return answer === undefined ? received : applyCheck(answer, received, method);
       } catch (cause) {
         throw invalid(`the answer to ${method} is invalid: ${messageOf(cause)}`, { cause });
       }
@@ -74,7 +74,7 @@ export function createServer<T extends CallTable<T>>(
     const check = table[method as keyof T].request;
     let request: unknown = null;
     try {
-      if (check !== undefined) request = checked(check, params, method);
+      if (check !== undefined) request = applyCheck(check, params, method);
     } catch (cause) {
       throw new Refused("invalid-argument", messageOf(cause), { cause });
     }
@@ -82,7 +82,7 @@ export function createServer<T extends CallTable<T>>(
   };
 }
 
-function checked(check: Check<unknown>, value: unknown, path: string): unknown {
+function applyCheck(check: Check<unknown>, value: unknown, path: string): unknown {
   if ("parse" in check) return check.parse(value);
   // An async check would accept the value before validating it.
   const schema: { check(value: unknown, path: string): unknown } = check;

@@ -3,34 +3,34 @@ import type { TaskReason, TaskStatus } from "./objects/task.ts";
 import type { TaskAccessErrorReason } from "./task-access.ts";
 
 /** The first text that matches gives the reason. */
-type Texts<Reason> = readonly (readonly [text: RegExp, reason: Reason])[];
+type ReasonPatterns<Reason> = readonly (readonly [text: RegExp, reason: Reason])[];
 
-const ERROR_TEXTS: Texts<TaskAccessErrorReason> = [
+const ERROR_TEXTS: ReasonPatterns<TaskAccessErrorReason> = [
   [/no space|disk is full/i, "disk-full"],
   [/cannot copy changes/, "cannot-copy-changes"],
   [/could not be read in a pause/, "pause-too-short"],
   [/not a directory/, "not-a-directory"],
 ];
 
-const PENDING_TEXTS: Texts<TaskReason> = [
+const PENDING_TEXTS: ReasonPatterns<TaskReason> = [
   [/host-mode port already in use|max replicas per node limit exceed/, "crowded-out"],
   [/insufficient resources/, "insufficient-resources"],
   [/no free address/, "no-free-address"],
 ];
 
-const PROGRESS_TEXTS: Texts<TaskReason> = [
+const PROGRESS_TEXTS: ReasonPatterns<TaskReason> = [
   [/^waits for /, "waits-for-writer"],
   [/^unhealthy so far/, "unhealthy-start"],
   [/^paused$/, "paused"],
 ];
 
-const FAILURE_TEXTS: Texts<TaskReason> = [
+const FAILURE_TEXTS: ReasonPatterns<TaskReason> = [
   [/^task: non-zero exit/, "non-zero-exit"],
   [/^starting container failed/, "not-started"],
   [/^(?:this machine|the Docker Engine) was stopped, and the task with it$/, "interrupted"],
 ];
 
-function translate<Reason>(texts: Texts<Reason>, message: string): Reason | undefined {
+function translate<Reason>(texts: ReasonPatterns<Reason>, message: string): Reason | undefined {
   return texts.find(([text]) => text.test(message))?.[1];
 }
 

@@ -68,9 +68,9 @@ export function logOriginOf(task: Task): LogOrigin {
 
 /** Whether this log matches the `stack` and `names` filters of a search. */
 export function selectsLog({ stack, names }: LogSearch, origin: LogOrigin): boolean {
-  const isCalled = (name: string): boolean =>
+  const matchesName = (name: string): boolean =>
     name === origin.service ||
     (name.length >= SHORT_ID_LENGTH &&
       (origin.serviceId.startsWith(name) || origin.taskId.startsWith(name)));
-  return (stack === undefined || stack === origin.stack) && (names?.some(isCalled) ?? true);
+  return (stack === undefined || stack === origin.stack) && (names?.some(matchesName) ?? true);
 }

@@ -16,7 +16,8 @@ import { OpenTransaction } from "./transaction.ts";
 import { TablesView } from "./view.ts";
 
 /** The committed state that transactions are built on. */
-export type Committed = Readonly<CommittedState<SwarmObject, SwarmPosition>> & SwarmPosition;
+export type CommittedSwarmState = Readonly<CommittedState<SwarmObject, SwarmPosition>> &
+  SwarmPosition;
 
 interface Waiter {
   readonly resolve: () => void;
@@ -24,7 +25,7 @@ interface Waiter {
 }
 
 /** A transaction that was proposed but not yet applied. */
-interface InFlight {
+interface InFlightTransaction {
   readonly token: number;
   readonly entry: LogEntry;
   readonly data: Uint8Array;
@@ -44,12 +45,12 @@ interface InFlight {
  */
 export class Pipeline {
   readonly #options: ResolvedOptions;
-  readonly #committed: Committed;
-  readonly #head: SpeculativeState;
+  readonly #committed: CommittedSwarmState;
+  readonly #speculative: SpeculativeState;
   /** By token, in the order of proposal. */
-  readonly #inFlight = new Map<number, InFlight>();
+  readonly #inFlight = new Map<number, InFlightTransaction>();
   /** The last transaction in `#inFlight`. */
-  #newest: InFlight | undefined;
+  #newest: InFlightTransaction | undefined;
   #inFlightBytes = 0;
   #leading = false;
   #writing = false;
@@ -58,10 +59,10 @@ export class Pipeline {
   /** The last timestamp used. */
   #nowMs = -Infinity;
 
-  constructor(options: ResolvedOptions, committed: Committed) {
+  constructor(options: ResolvedOptions, committed: CommittedSwarmState) {
     this.#options = options;
     this.#committed = committed;
-    this.#head = new SpeculativeState(committed.tables);
+    this.#speculative = new SpeculativeState(committed.tables);
   }
 
   startLeading(): void {
@@ -75,7 +76,7 @@ export class Pipeline {
 
   /** Rejects all transactions in flight with `unknown-outcome` and clears the speculative state. */
   abandon(reason: string): void {
-    this.#cut([...this.#inFlight.values()], () => new StoreError("unknown-outcome", reason));
+    this.#discard([...this.#inFlight.values()], () => new StoreError("unknown-outcome", reason));
   }
 
   /**
@@ -104,11 +105,18 @@ export class Pipeline {
     const entry = { token, after, timeUs, ...attribution, changes: this.#describe(changes) };
     const data = encodeEntry(entry, this.#options.transactionBytesMax);
     this.#token = token;
-    const written: InFlight = { token, entry, data, changes, waiters: [], unknown: false };
+    const written: InFlightTransaction = {
+      token,
+      entry,
+      data,
+      changes,
+      waiters: [],
+      unknown: false,
+    };
     this.#inFlight.set(token, written);
     this.#newest = written;
     this.#inFlightBytes += data.length;
-    this.#head.add(token, changes);
+    this.#speculative.add(token, changes);
     const done = this.#waitFor(written, result);
     void this.#propose(written);
     return done;
@@ -131,7 +139,7 @@ export class Pipeline {
       if (effective) this.#settle(entry);
       else this.#void(entry);
     } else if (effective && this.#inFlight.size > 0) {
-      this.#cut([...this.#inFlight.values()], superseded);
+      this.#discard([...this.#inFlight.values()], superseded);
     }
   }
 
@@ -161,7 +169,7 @@ export class Pipeline {
     );
     this.#nowMs = nowMs;
     const tx = new OpenTransaction({
-      below: this.#head.tables,
+      below: this.#speculative.tables,
       index: this.#committed.index,
       nowMs,
       provisionalVersion: -token,
@@ -177,7 +185,7 @@ export class Pipeline {
 
   /** The changes as they are logged, relative to the state before them. */
   #describe(changes: readonly Change[]): readonly LoggedChange[] {
-    const { tables } = this.#head;
+    const { tables } = this.#speculative;
     const view = new TablesView(tables, () => this.#committed.index);
     const isCompact = understoodVersion(view) >= COMPACT_SINCE;
     return changes.map((change) =>
@@ -185,7 +193,7 @@ export class Pipeline {
     );
   }
 
-  #waitFor<T>(entry: InFlight | undefined, result: T): Promise<T> {
+  #waitFor<T>(entry: InFlightTransaction | undefined, result: T): Promise<T> {
     if (entry === undefined) return Promise.resolve(result);
     if (entry.unknown)
       throw new StoreError(
@@ -197,7 +205,7 @@ export class Pipeline {
     });
   }
 
-  async #propose(entry: InFlight): Promise<void> {
+  async #propose(entry: InFlightTransaction): Promise<void> {
     try {
       const index = await this.#options.proposer.propose(entry.data);
       if (typeof index !== "number")
@@ -219,59 +227,59 @@ export class Pipeline {
     }
   }
 
-  #refused(entry: InFlight, cause: unknown): void {
+  #refused(entry: InFlightTransaction, cause: unknown): void {
     if (this.#inFlight.get(entry.token) !== entry) return;
-    this.#cut(
+    this.#discard(
       this.#from(entry),
       () => new StoreError("not-leader", "the log refused the transaction", { cause }),
     );
   }
 
-  #markUnknown(entry: InFlight, message: string, cause?: unknown): void {
+  #markUnknown(entry: InFlightTransaction, message: string, cause?: unknown): void {
     if (this.#inFlight.get(entry.token) !== entry || entry.unknown) return;
     entry.unknown = true;
     this.#reject(entry, () => new StoreError("unknown-outcome", message, { cause }));
   }
 
   /** The entry was committed but ignored. Earlier entries with unknown outcome are therefore known to be lost. */
-  #void(entry: InFlight): void {
+  #void(entry: InFlightTransaction): void {
     const later = this.#from(entry);
     const lost = [...this.#inFlight.values()].filter(
       (other) => other.token < entry.token && other.unknown,
     );
-    this.#cut([...lost, ...later], superseded);
+    this.#discard([...lost, ...later], superseded);
   }
 
-  #settle(entry: InFlight): void {
+  #settle(entry: InFlightTransaction): void {
     this.#inFlight.delete(entry.token);
     if (this.#newest === entry) this.#newest = undefined;
     this.#inFlightBytes -= entry.data.length;
-    this.#head.release(entry.token, entry.changes);
+    this.#speculative.release(entry.token, entry.changes);
     for (const waiter of entry.waiters.splice(0)) waiter.resolve();
   }
 
   /**
    * Removes transactions from the pipeline, rebuilds the speculative state from the others, and rejects their promises.
    */
-  #cut(entries: readonly InFlight[], error: () => StoreError): void {
+  #discard(entries: readonly InFlightTransaction[], error: () => StoreError): void {
     for (const entry of entries) {
       if (this.#inFlight.delete(entry.token)) this.#inFlightBytes -= entry.data.length;
     }
-    this.#head.clear();
+    this.#speculative.clear();
     this.#newest = undefined;
     for (const entry of this.#inFlight.values()) {
-      this.#head.add(entry.token, entry.changes);
+      this.#speculative.add(entry.token, entry.changes);
       this.#newest = entry;
     }
     for (const entry of entries) this.#reject(entry, error);
   }
 
-  #reject(entry: InFlight, error: () => StoreError): void {
+  #reject(entry: InFlightTransaction, error: () => StoreError): void {
     for (const waiter of entry.waiters.splice(0)) waiter.reject(error());
   }
 
   /** The transaction and all later ones, which were built on it. */
-  #from(entry: InFlight): InFlight[] {
+  #from(entry: InFlightTransaction): InFlightTransaction[] {
     return [...this.#inFlight.values()].filter((other) => other.token >= entry.token);
   }
 }

@@ -52,7 +52,7 @@ export function setLeader(id: string): void {
 export function applyRows(rows: Rows): void {
   for (const { id } of [...rows.nodes, ...rows.services, ...rows.stacks, ...rows.tasks])
     unconfirmed?.delete(id);
-  rows.nodes.forEach(noteNode);
+  rows.nodes.forEach(announceNodeChange);
   // Oldest first, so that services keep their colours when the page is loaded again.
   for (const { id } of rows.services.toSorted((a, b) => a.createdAtMs - b.createdAtMs))
     assignColour(id);
@@ -76,7 +76,7 @@ function updated<T extends { readonly id: string }>(
   return after;
 }
 
-function noteNode(node: NodeRow): void {
+function announceNodeChange(node: NodeRow): void {
   const before = nodes.value.get(node.id);
   const condition = conditionOf(node);
   if (!isLoaded.value || condition === "unknown") return;
@@ -99,7 +99,7 @@ function setTask(task: TaskRow): void {
     tasksByNode.delete(before.nodeId, task.id);
   tasks.set(task.id, task);
   tasksByNode.set(task.nodeId, task);
-  notePlace(task, before);
+  recordPlacement(task, before);
 }
 
 /** A task can be created and fail between two messages. */
@@ -123,7 +123,7 @@ function end(task: TaskRow): void {
 }
 
 /** Records a task's node. A replica has moved if its next task is placed on a different node. */
-function notePlace(task: TaskRow, before: TaskRow | undefined): void {
+function recordPlacement(task: TaskRow, before: TaskRow | undefined): void {
   const { id, serviceId, replica, nodeId } = task;
   if (replica === undefined || nodeId === "" || !services.value.has(serviceId)) return;
   const replicas = placed.get(serviceId) ?? new Map<number, TaskRow>();

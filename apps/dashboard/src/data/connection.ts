@@ -22,9 +22,9 @@ export async function stayConnected(): Promise<void> {
   while (connection.value !== "refused") {
     await untilVisible();
     const known = server.value;
-    const isThere =
+    const isVerified =
       known === undefined || (await verifyManager(location.origin, known)) !== undefined;
-    if (isThere) await follow();
+    if (isVerified) await follow();
     else {
       connection.value = "lost";
       await moveToAnotherManager({ needsLeader: false });

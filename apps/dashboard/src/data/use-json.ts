@@ -8,15 +8,15 @@ import { leaderId } from "./swarm.ts";
 /** The error while the Engine API cannot respond. */
 export const NEEDS_LEADER = "This is shown when the swarm has a leader.";
 
-export interface Loaded<T> {
+export interface LoadResult<T> {
   /** The last response. It is kept while reloading, and during transient errors. */
   readonly data?: T | undefined;
   readonly error?: string | undefined;
 }
 
 /** Reads JSON from the manager, one request at a time. Reads again when `revision` changes. */
-export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): Loaded<T> {
-  const [state, setState] = useState<Loaded<T> & { readonly path?: string }>({});
+export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): LoadResult<T> {
+  const [state, setState] = useState<LoadResult<T> & { readonly path?: string }>({});
   const wanted = useRef(revision);
   const wake = useRef<(() => void) | undefined>(undefined);
   // Requests that wait for a leader would occupy the few connections of the browser.
@@ -28,7 +28,7 @@ export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): Loa
   }, [revision]);
   useEffect(() => {
     let isActive = isLive;
-    const keep = (loaded: Loaded<T> & { readonly mayPass: boolean }): void => {
+    const keep = (loaded: LoadResult<T> & { readonly mayPass: boolean }): void => {
       if (!isActive) return;
       setState((last) => ({
         ...(last.path === path && loaded.mayPass && { data: last.data }),
@@ -57,7 +57,7 @@ export function useJson<T>(path: JsonUrl<T>, revision: number | string = 0): Loa
 }
 
 /** Fetches JSON, and reports whether an error is transient, for example during an election. */
-async function load<T>(path: string): Promise<Loaded<T> & { readonly mayPass: boolean }> {
+async function load<T>(path: string): Promise<LoadResult<T> & { readonly mayPass: boolean }> {
   try {
     return { data: await getJson<T>(path), mayPass: false };
   } catch (error) {

@@ -59,7 +59,7 @@ function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, 
     apiUrl(endpoints.listVolumes, { query: { all: true, size: true, stack } }),
     `${Math.floor(nowMs.value / VOLUME_SIZES_MS)} ${places}`,
   );
-  const isAsking = sizes.data === undefined && sizes.error === undefined;
+  const isLoading = sizes.data === undefined && sizes.error === undefined;
   return (
     <Panel title="Volumes">
       <Table
@@ -68,10 +68,10 @@ function Volumes({ stack, volumes }: { readonly stack: string } & Pick<Storage, 
         keyOf={({ name }) => name}
         columns={{
           Volume: nameOf,
-          Node: ({ pin }) => <Place pin={pin} />,
+          Node: ({ pin }) => <VolumeLocation pin={pin} />,
           ...(volumes.some(({ standby }) => standby) && { Standby }),
           Size: ({ name }) =>
-            isAsking ? "…" : <Size volume={sizes.data?.find(({ Name }) => Name === name)} />,
+            isLoading ? "…" : <Size volume={sizes.data?.find(({ Name }) => Name === name)} />,
           "Used by": usersOf,
         }}
         noteOf={({ pin, standby }) =>
@@ -122,7 +122,7 @@ function Standby({ standby }: Storage["volumes"][number]) {
   );
 }
 
-function Place({ pin }: { readonly pin: Pin }) {
+function VolumeLocation({ pin }: { readonly pin: Pin }) {
   if (pin === undefined || pin.nodeId === "") return <span class="muted">not pinned</span>;
   const node = nodes.value.get(pin.nodeId);
   if (node === undefined) return <span class="badge bad">node removed</span>;

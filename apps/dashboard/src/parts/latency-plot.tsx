@@ -28,17 +28,17 @@ export function LatencyPlot({ managers, kind }: PlotProps) {
     const element = box.current;
     if (element === null) return undefined;
     const size = () => ({ width: element.clientWidth, height: HEIGHT });
-    const made = new uPlot(
+    const chart = new uPlot(
       { ...size(), ...plotOptions(lines.map(({ colour }) => colour)) },
       undefined,
       element,
     );
-    plot.current = made;
-    const observer = new ResizeObserver(() => made.setSize(size()));
+    plot.current = chart;
+    const observer = new ResizeObserver(() => chart.setSize(size()));
     observer.observe(element);
     return () => {
       observer.disconnect();
-      made.destroy();
+      chart.destroy();
     };
   }, [lines.map(({ colour }) => colour).join()]);
   useEffect(() => {

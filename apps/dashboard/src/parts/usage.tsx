@@ -2,7 +2,7 @@ import type { MeasuredJson, UsageJson } from "@waggle/client";
 import { endpoints, type QueryValues } from "@waggle/client/internal/endpoints";
 import { nowMs } from "../data/clock.ts";
 import { apiUrl } from "../data/endpoints.ts";
-import { type Loaded, useJson } from "../data/use-json.ts";
+import { type LoadResult, useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";
 import { ErrorText, Panel, Stat } from "./basics.tsx";
 
@@ -21,7 +21,7 @@ const MEASURES = {
 type Measure = keyof typeof MEASURES;
 
 /** Measures every few seconds. `selection` is the query of `GET /usage`. */
-export function useUsage(selection: QueryValues<typeof endpoints.getUsage>): Loaded<UsageJson> {
+export function useUsage(selection: QueryValues<typeof endpoints.getUsage>): LoadResult<UsageJson> {
   return useJson(apiUrl(endpoints.getUsage, { query: selection }), nowMs.value);
 }
 
@@ -46,7 +46,7 @@ export function usageColumns(measured: readonly (MeasuredJson & { readonly ID: s
 
 /** The last ten minutes of one task or service. */
 export function UsagePanel(props: {
-  readonly usage: Loaded<UsageJson>;
+  readonly usage: LoadResult<UsageJson>;
   readonly measured: MeasuredJson | undefined;
   readonly limits?: Readonly<Record<Measure, number>> | undefined;
 }) {

@@ -37,14 +37,14 @@ export async function complete(program: Command, line: string, io: CliIo): Promi
   const [, ...words] = splitWords(`${line}x`);
   const last = words.pop()?.slice(0, -1) ?? "";
   const [, prefix = "", flag] = /^((--[^=]+)=)/.exec(last) ?? [];
-  const position = follow(program, flag === undefined ? words : [...words, flag]);
+  const position = parseWords(program, flag === undefined ? words : [...words, flag]);
   const found = await candidatesAt(position, last, io);
   return found
     .map(([word, ...description]): Candidate => [prefix + word, ...description])
     .filter(([word]) => word.startsWith(last));
 }
 
-function follow(program: Command, words: readonly string[]): Position {
+function parseWords(program: Command, words: readonly string[]): Position {
   const at: Position = { command: program, arguments: 0, option: undefined, values: {} };
   for (const word of words.flatMap((each) => /^(--[^=]+)=(.*)/.exec(each)?.slice(1) ?? [each])) {
     const { command, option } = at;
@@ -90,7 +90,7 @@ async function listCompletionNames(
   const short = await shortNames(kind, values, io);
   // In a project's folder, the commands of Compose offer only its own services.
   const isEnough = short.length > 0 && command.parent?.parent === null;
-  const all = isEnough ? short : [...short, ...(await namesInSwarm(kind, values, io))];
+  const all = isEnough ? short : [...short, ...(await listNamesInSwarm(kind, values, io))];
   return [...new Set(all)].flatMap((name = "") => (/^[\w.-]+$/.test(name) ? [name] : []));
 }
 
@@ -105,7 +105,7 @@ async function shortNames(kind: string, values: Position["values"], io: CliIo): 
   return [...(project?.[section].keys() ?? [])];
 }
 
-async function namesInSwarm(kind: string, values: Position["values"], io: CliIo) {
+async function listNamesInSwarm(kind: string, values: Position["values"], io: CliIo) {
   const list = NAMES[SECTIONS[kind] === "services" ? "service" : kind];
   if (list === undefined) return [];
   const context = selectContext(values, io);

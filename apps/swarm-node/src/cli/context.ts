@@ -19,7 +19,7 @@ const SILENT_MS = 1_000;
 /** How much longer than this command a node may take to start. */
 const MARGIN_MS = 1_000;
 /** Errors of connecting to a socket that no node serves yet. */
-const NOT_YET = ["ENOENT", "ECONNREFUSED"];
+const NOT_LISTENING_CODES = ["ENOENT", "ECONNREFUSED"];
 
 /** Options that every command has. */
 export interface GlobalOptions {
@@ -208,7 +208,10 @@ export async function awaitStartingNode(
   // directory.
   const graceEnd = begin + Math.min(begin + MARGIN_MS, START_GRACE_MS_MAX);
   let isMentioned = false;
-  while (!io.signal.aborted && NOT_YET.includes((await connectFailure(socketPath)) ?? "")) {
+  while (
+    !io.signal.aborted &&
+    NOT_LISTENING_CODES.includes((await connectFailure(socketPath)) ?? "")
+  ) {
     const now = uptimeMs();
     const isStarting = await isDataDirectoryLocked(dataDirectory);
     if (now > (isStarting ? begin + START_WAIT_TIMEOUT_MS : graceEnd)) return;

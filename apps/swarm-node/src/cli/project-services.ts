@@ -43,7 +43,7 @@ export function readIndex(text: string): number {
 }
 
 /** The task states that allow `exec`. A task with a health check is `starting` until it is healthy. */
-const ENTERABLE = ["running", "starting"];
+const EXEC_STATES = ["running", "starting"];
 
 /**
  * The tasks in which a command can run, one for each replica, or only that of `index`. Healthy ones come first, by their
@@ -59,7 +59,7 @@ export async function findExecTargets(
   if (service === undefined && index !== undefined)
     throw new InvalidArgumentError(`--index needs a service, and ${name} is none.`);
   if (service === undefined) return undefined;
-  const rank = ({ Status }: TaskJson): number => ENTERABLE.indexOf(Status.State);
+  const rank = ({ Status }: TaskJson): number => EXEC_STATES.indexOf(Status.State);
   const tasks = (await client.tasks.list({ filters: { service: service.ID } }))
     .filter((task) => rank(task) >= 0 && isWanted(task) && (index ?? task.Slot) === task.Slot)
     .sort(

@@ -53,7 +53,7 @@ export function addProjectOptions<T extends Command>(command: T): T {
 }
 
 /** Adds the options of a command that reads the whole project. */
-export function addReadingOptions<T extends Command>(command: T): T {
+export function addProjectLoadOptions<T extends Command>(command: T): T {
   return addProjectOptions(command)
     .addOption(
       new Option("--name <name>", "same as --project-name")

@@ -20,10 +20,10 @@ export const SECTIONS: Readonly<Record<string, Section>> = {
 };
 
 /** Commands that change nothing, and the groups of such commands. */
-const READING = ["inspect", "ps", "logs", "history", "top", "explain", "plan", "events"];
+const READ_ONLY_COMMANDS = ["inspect", "ps", "logs", "history", "top", "explain", "plan", "events"];
 
 /** Commands that delete an object or its pin. The option `--replace` of other commands deletes too. */
-const DELETING = ["rm", "release"];
+const DELETING_COMMANDS = ["rm", "release"];
 
 /** An id as tables print it, or a whole one. */
 const ID = /^[\da-z]{12}(?:[\da-z]{13})?$/;
@@ -87,7 +87,7 @@ export function expandNames(
 }
 
 function isDeleting(command: Command): boolean {
-  return DELETING.includes(command.name()) || command.getOptionValue("replace") === true;
+  return DELETING_COMMANDS.includes(command.name()) || command.getOptionValue("replace") === true;
 }
 
 /**
@@ -127,7 +127,9 @@ async function findFullNames(
   if (project === undefined) return [...names];
   const fullName = await loadFullNames(project, section);
   const parts = names.map((name) => split(name, kind, project));
-  const isReading = [command, command.parent].some((each) => READING.includes(each?.name() ?? ""));
+  const isReading = [command, command.parent].some((each) =>
+    READ_ONLY_COMMANDS.includes(each?.name() ?? ""),
+  );
   const wanted = parts.flatMap(([key]) => [key, fullName(key)]);
   const owners = await OWNERS[section](client, wanted).catch((error: unknown): Owners => {
     // A worker, or a manager without a quorum, still shows its own tasks.
@@ -136,7 +138,7 @@ async function findFullNames(
     throw error;
   });
   // The commands of Compose, such as `restart web`, are about the project.
-  const isOfCompose =
+  const isComposeCommand =
     command.parent?.parent === null && !["top", "events"].includes(command.name());
   return parts.map(([key, rest]) => {
     const full = fullName(key);
@@ -157,7 +159,7 @@ async function findFullNames(
         throw new Error(`the stack ${project.name} has no ${section.slice(0, -1)} ${key}.`);
       return key + rest;
     }
-    const isShortMeant = isProjectChosen(command) || (isOfCompose && rest === "");
+    const isShortMeant = isProjectChosen(command) || (isComposeCommand && rest === "");
     if (full === key || !owners.has(key) || isShortMeant) return full + rest;
     if (!owners.has(full) && isReading) return key + rest;
     const both = `${key} is the name of one ${section.slice(0, -1)}, and in this folder it is short for ${full}.`;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { findEngine } from "@waggle/node/host";
 import { systemDisk } from "@waggle/node/internal";
-import { readIdentity, removeLeftNetworks } from "@waggle/node/maintenance";
+import { readIdentity, removeLeftoverNetworks } from "@waggle/node/maintenance";
 import type { Executor } from "@waggle/swarm-agent";
 import { createDockerExecutor } from "@waggle/swarm-agent/docker";
 import { createProcessExecutor } from "@waggle/swarm-agent/process";
@@ -29,7 +29,7 @@ export async function cleanUpRun(directory: string): Promise<void> {
   const attempt = async (name: string, work: Promise<void>): Promise<void> => {
     await work.catch((error: unknown) => problems.push(`${name}: ${messageOf(error)}`));
   };
-  await Promise.all(nodes.map((name) => attempt(name, endNode(join(directory, name)))));
+  await Promise.all(nodes.map((name) => attempt(name, stopNodeAndTasks(join(directory, name)))));
   await attempt("networks", removeNetworks());
   if (problems.length > 0) {
     const message = `some processes or tasks did not stop, so ${directory} was not deleted. ${problems.join("; ")}`;
@@ -47,15 +47,15 @@ async function removeNetworks(): Promise<void> {
     () => undefined,
   );
   if (links === undefined || !/ wglx-\d+: .* local 127\.0\.0\.1 /.test(links.stdout)) return;
-  await removeLeftNetworks();
+  await removeLeftoverNetworks();
 }
 
-async function endNode(dataDirectory: string): Promise<void> {
-  await endNodeProcesses(dataDirectory);
+async function stopNodeAndTasks(dataDirectory: string): Promise<void> {
+  await stopNodeProcesses(dataDirectory);
   // The timers of executors do not keep the process alive.
   const untilDone = setInterval(() => undefined, NODE_STOP_TIMEOUT_MS);
   try {
-    for (const executor of await executorsOf(dataDirectory)) {
+    for (const executor of await openExecutors(dataDirectory)) {
       const tasks = (await executor.heldTaskIds?.()) ?? [];
       await Promise.all(tasks.map(async (taskId) => executor.discard?.(taskId)));
       await executor.removeUnused?.();
@@ -67,12 +67,12 @@ async function endNode(dataDirectory: string): Promise<void> {
 }
 
 /** Sends SIGTERM first, and SIGKILL after a timeout. */
-async function endNodeProcesses(dataDirectory: string): Promise<void> {
+async function stopNodeProcesses(dataDirectory: string): Promise<void> {
   const pids = await nodeProcesses(dataDirectory);
   for (const signal of ["SIGCONT", "SIGTERM"] as const) signalAll(pids, signal);
-  if (await haveEnded(pids, NODE_STOP_TIMEOUT_MS)) return;
+  if (await waitForExit(pids, NODE_STOP_TIMEOUT_MS)) return;
   signalAll(pids, "SIGKILL");
-  if (!(await haveEnded(pids, KILL_TIMEOUT_MS)))
+  if (!(await waitForExit(pids, KILL_TIMEOUT_MS)))
     throw new Error(`process ${pids.join(", ")} was killed but has not ended`);
 }
 
@@ -93,7 +93,7 @@ function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   }
 }
 
-async function haveEnded(pids: readonly number[], timeoutMs: number): Promise<boolean> {
+async function waitForExit(pids: readonly number[], timeoutMs: number): Promise<boolean> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     const running = await Promise.all(pids.map(isRunning));
@@ -103,7 +103,7 @@ async function haveEnded(pids: readonly number[], timeoutMs: number): Promise<bo
   }
 }
 
-async function executorsOf(dataDirectory: string): Promise<readonly Executor[]> {
+async function openExecutors(dataDirectory: string): Promise<readonly Executor[]> {
   const processes = createProcessExecutor({ directory: join(dataDirectory, "processes") });
   const identity = await readIdentity(systemDisk, dataDirectory);
   const socketPath = await findEngine({ env: process.env });

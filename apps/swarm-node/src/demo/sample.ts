@@ -19,7 +19,7 @@ export const SAMPLE_SERVICE = `${SAMPLE_STACK}_web`;
 
 const DEFAULT_PORT = 8_080;
 const DEFAULT_HTTPS_PORT = 8_443;
-const ANSWER_TIMEOUT_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 
 /** Submits the sample project without any output: the demo's table shows its tasks. */
 export async function deploySample(
@@ -59,7 +59,12 @@ export async function routeResponds(client: Client, url: string, file: string): 
   try {
     const ca = await client.certificates.root();
     await writeFile(file, ca);
-    const options = { ca, family: 4, agent: false, signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) };
+    const options = {
+      ca,
+      family: 4,
+      agent: false,
+      signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+    };
     const [response] = (await once(get(url, options), "response")) as [IncomingMessage];
     return response.resume().statusCode === 200;
   } catch {
@@ -70,7 +75,7 @@ export async function routeResponds(client: Client, url: string, file: string): 
 /** Whether the sample responds on its published port. */
 export async function portResponds(url: string): Promise<boolean> {
   try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+    const response = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     await response.text();
     return response.ok;
   } catch {

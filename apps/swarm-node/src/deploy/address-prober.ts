@@ -22,9 +22,9 @@ export interface PageResult {
 /** Probes a stack's addresses from this machine, and collects connectivity problems. Addresses beyond the probe limits count as not responding. */
 export class AddressProber {
   readonly #env: Environment;
-  readonly #places = new Map<string, Promise<ProbeTarget>>();
+  readonly #targets = new Map<string, Promise<ProbeTarget>>();
   readonly #ports = new Set<number>();
-  readonly #visits = new Map<string, Promise<RouteProbeResult>>();
+  readonly #routeProbes = new Map<string, Promise<RouteProbeResult>>();
   readonly #obstacles: ConnectivityProblem[] = [];
   #pages = 0;
 
@@ -33,26 +33,26 @@ export class AddressProber {
   }
 
   /** The probe targets for the first few nodes. */
-  placesOf(nodes: readonly NodeJson[]): Promise<ProbeTarget[]> {
+  resolveTargets(nodes: readonly NodeJson[]): Promise<ProbeTarget[]> {
     return Promise.all(
       nodes.slice(0, REACH_NODES_MAX).map((node) => {
-        const place = this.#places.get(node.ID) ?? resolveProbeTarget(node, this.#env);
-        this.#places.set(node.ID, place);
-        return place;
+        const target = this.#targets.get(node.ID) ?? resolveProbeTarget(node, this.#env);
+        this.#targets.set(node.ID, target);
+        return target;
       }),
     );
   }
 
   /** Probes a port, and resolves to the nodes that respond. UDP is skipped, because no request works for every server. */
-  async tryPort(places: readonly ProbeTarget[], port: PortJson): Promise<ProbeTarget[]> {
+  async tryPort(targets: readonly ProbeTarget[], port: PortJson): Promise<ProbeTarget[]> {
     const { PublishedPort: number, Protocol: protocol = "tcp", HostIP: only } = port;
     // The loopback of a server is not that of this machine.
     if (!number || protocol !== "tcp" || (only !== undefined && isLoopback(only))) return [];
     if (this.#ports.add(number).size > REACH_PORTS_MAX) return [];
     const tried = await Promise.all(
-      places.map((place) => tryPort({ ...place, address: only ?? place.address }, number)),
+      targets.map((target) => tryPort({ ...target, address: only ?? target.address }, number)),
     );
-    const answering = places.filter((_, at) => tried[at] === undefined);
+    const answering = targets.filter((_, at) => tried[at] === undefined);
     const obstacles = tried.filter((obstacle) => obstacle !== undefined);
     // If no node responds, the cause is probably the same for all, so report only one.
     this.#obstacles.push(...(answering.length === 0 ? obstacles.slice(0, 1) : obstacles));
@@ -60,35 +60,35 @@ export class AddressProber {
   }
 
   /** Probes a route, and resolves to whether it responds. */
-  async tryRoute(route: RouteJson, places: readonly ProbeTarget[]): Promise<boolean> {
-    if (!this.#visits.has(route.Host) && this.#visits.size < REACH_PORTS_MAX)
-      this.#visits.set(route.Host, probeRoute(route, places));
-    const visit = await this.#visits.get(route.Host);
+  async tryRoute(route: RouteJson, targets: readonly ProbeTarget[]): Promise<boolean> {
+    if (!this.#routeProbes.has(route.Host) && this.#routeProbes.size < REACH_PORTS_MAX)
+      this.#routeProbes.set(route.Host, probeRoute(route, targets));
+    const visit = await this.#routeProbes.get(route.Host);
     this.#obstacles.push(...(visit?.obstacles ?? []));
     return visit?.answers === true;
   }
 
   /** Requests a route's page; call it after `tryRoute`. If the host name does not lead to the swarm, the request goes directly to a node. */
-  async askRoute(route: RouteJson, places: readonly ProbeTarget[]): Promise<PageResult> {
-    const visit = await this.#visits.get(route.Host);
+  async requestRoutePage(route: RouteJson, targets: readonly ProbeTarget[]): Promise<PageResult> {
+    const visit = await this.#routeProbes.get(route.Host);
     // Skip password-protected routes and redirects: the relay would respond itself, without reaching the application.
     if (visit === undefined || route.HasPassword || route.Redirect !== undefined) return {};
     const url = new URL(route.URL.replace("//*.", "//waggle-check."));
-    if (visit.address !== undefined) return this.#ask(visit.address, url, route);
-    const place = places.find((each) => routePortsOf(each, route).length > 0);
-    if (place === undefined || visit.obstacles.some(({ check }) => check === "outside-port"))
+    if (visit.address !== undefined) return this.#requestPage(visit.address, url, route);
+    const target = targets.find((each) => routePortsOf(each, route).length > 0);
+    if (target === undefined || visit.obstacles.some(({ check }) => check === "outside-port"))
       return {};
-    url.port = String(routePortsOf(place, route)[0]);
-    return this.#ask(place.address, url, route);
+    url.port = String(routePortsOf(target, route)[0]);
+    return this.#requestPage(target.address, url, route);
   }
 
   /** Requests the page of a published port that has accepted a connection. */
-  askPort(url: URL): Promise<PageResult> {
-    return this.#ask(url.hostname.replaceAll(/[[\]]/g, ""), url);
+  requestPortPage(url: URL): Promise<PageResult> {
+    return this.#requestPage(url.hostname.replaceAll(/[[\]]/g, ""), url);
   }
 
   /** Requests a page. No response is a problem only for a route, because a published port may not serve HTTP. */
-  async #ask(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
+  async #requestPage(address: string, url: URL, route?: RouteJson): Promise<PageResult> {
     if (++this.#pages > 2 * REACH_PORTS_MAX) return {};
     const page = await visitPage(address, url);
     if (isFailure(page)) {

@@ -38,7 +38,7 @@ export interface AddressReport {
 }
 
 /** A probe result with the text that is printed after the service name. */
-type Described = Omit<AddressResult, "service"> & { readonly text: string };
+type DescribedAddress = Omit<AddressResult, "service"> & { readonly text: string };
 
 export const NO_TASK = "the service has no running task";
 
@@ -65,7 +65,7 @@ export function isServerError({ status = 0 }: Pick<AddressResult, "status">): bo
 export async function describeAddresses(
   client: Client,
   name: string,
-  visitor: AddressProber,
+  prober: AddressProber,
 ): Promise<Addresses> {
   const services = await listStackServices(client, name);
   const nodes = (await client.nodes.list()).filter(({ Status }) => Status.State !== "down");
@@ -74,7 +74,7 @@ export async function describeAddresses(
   const busy = new Set((await client.tasks.list({ filters })).map(({ ServiceID }) => ServiceID));
   const idle = new Map<string, { isIntended: boolean }>();
   const silent: string[] = [];
-  const describe = async (service: ServiceJson): Promise<Described[]> => {
+  const describe = async (service: ServiceJson): Promise<DescribedAddress[]> => {
     const { ID: id, Spec: spec, Endpoint: endpoint } = service;
     const { Ports: ports = [] } = endpoint;
     if (!busy.has(id)) {
@@ -93,11 +93,9 @@ export async function describeAddresses(
     }
     const ingress = ports.filter(({ PublishMode }) => PublishMode !== "host");
     const ranges = rangesOf(ingress).flatMap((range) => splitByNodes(nodes, range));
-    const described = await Promise.all(
-      ranges.map((range) => describeRange(nodes, range, visitor)),
-    );
+    const described = await Promise.all(ranges.map((range) => describeRange(nodes, range, prober)));
     if (described.some(({ isOpen }) => !isOpen)) silent.push(spec.Name);
-    const ofHost = await describeHostPorts(client, service, visitor);
+    const ofHost = await describeHostPorts(client, service, prober);
     return [...described, ...ofHost];
   };
   const lines = new Set<string>();
@@ -133,19 +131,19 @@ function splitByNodes(nodes: readonly NodeJson[], range: PortRange): PortRange[]
   return [...parts.values()];
 }
 
-async function describeRange(nodes: readonly NodeJson[], range: PortRange, visitor: AddressProber) {
+async function describeRange(nodes: readonly NodeJson[], range: PortRange, prober: AddressProber) {
   const [port] = range;
   const open = nodes.filter((node) => whyClosed(node, port) === undefined);
   // Nodes can share a machine, as in the demo. One of them then has the port.
   const addresses = new Set(open.map(({ Status }) => Status.Addr));
   const closed = nodes.filter(({ Status }) => !addresses.has(Status.Addr));
-  const places = await visitor.placesOf(open);
-  const answering = await visitor.tryPort(places, port);
-  const [shown = places[0]] = answering;
+  const probeTargets = await prober.resolveTargets(open);
+  const responding = await prober.tryPort(probeTargets, port);
+  const [shown = probeTargets[0]] = responding;
   const [first] = closed;
-  const result = await probeAddress(shown, range, answering, visitor);
+  const result = await probeAddress(shown, range, responding, prober);
   const answers = `${verbOf(result)} at ${addressOf(shown, range)}`;
-  const isAlike = answering.length === 0 || answering.length === open.length;
+  const isAlike = responding.length === 0 || responding.length === open.length;
   const everywhere = `${isAlike ? "and" : "and is published"} on every other node`;
   if (first === undefined) return { ...result, text: `${answers}, ${everywhere}`, isOpen: true };
   const others = closed.length > 1 ? ` and ${counted(closed.length - 1, "other node")}` : "";
@@ -161,39 +159,39 @@ async function describeRange(nodes: readonly NodeJson[], range: PortRange, visit
 async function describeHostPorts(
   client: Client,
   { ID: id, Spec: spec }: ServiceJson,
-  visitor: AddressProber,
-): Promise<Described[]> {
+  prober: AddressProber,
+): Promise<DescribedAddress[]> {
   const ports = spec.EndpointSpec?.Ports?.filter((port) => port.PublishMode === "host") ?? [];
   if (ports.length === 0) return [];
   const [task] = await client.tasks.list({ filters: { service: id, "desired-state": "running" } });
   if (task?.NodeID === undefined) return [];
   const node = await client.nodes.inspect(task.NodeID);
-  const places = await visitor.placesOf([node]);
+  const probeTargets = await prober.resolveTargets([node]);
   const published = ports.map((port) => {
     const opened = task.Status.PortStatus?.Ports?.find(
       ({ TargetPort, Protocol }) => TargetPort === port.TargetPort && Protocol === port.Protocol,
     );
     return { ...port, PublishedPort: port.PublishedPort ?? opened?.PublishedPort };
   });
-  const describe = async (range: PortRange): Promise<Described> => {
-    const answering = await visitor.tryPort(places, range[0]);
-    const result = await probeAddress(places[0], range, answering, visitor);
-    const where = `${addressOf(places[0], range)} on ${node.Description.Hostname}`;
+  const describe = async (range: PortRange): Promise<DescribedAddress> => {
+    const responding = await prober.tryPort(probeTargets, range[0]);
+    const result = await probeAddress(probeTargets[0], range, responding, prober);
+    const where = `${addressOf(probeTargets[0], range)} on ${node.Description.Hostname}`;
     return { ...result, text: `${verbOf(result)} at ${where}` };
   };
   return Promise.all(rangesOf(published).map(describe));
 }
 
 async function probeAddress(
-  place: ProbeTarget | undefined,
+  probeTarget: ProbeTarget | undefined,
   range: PortRange,
-  answering: readonly ProbeTarget[],
-  visitor: AddressProber,
+  responding: readonly ProbeTarget[],
+  prober: AddressProber,
 ): Promise<Omit<AddressResult, "service">> {
-  const address = addressOf(place, range);
-  const url = place !== undefined && address.includes("://") ? address : undefined;
-  const answers = answering.length > 0 && range.length === 1;
-  const page = answers && url !== undefined ? await visitor.askPort(new URL(url)) : {};
+  const address = addressOf(probeTarget, range);
+  const url = probeTarget !== undefined && address.includes("://") ? address : undefined;
+  const answers = responding.length > 0 && range.length === 1;
+  const page = answers && url !== undefined ? await prober.requestPortPage(new URL(url)) : {};
   return { url, port: portText(range), answers, ...page };
 }
 
@@ -201,10 +199,10 @@ function portText(range: PortRange): string {
   return `${numbersText(range)}/${range[0].Protocol ?? "tcp"}`;
 }
 
-function addressOf(place: ProbeTarget | undefined, range: PortRange): string {
+function addressOf(probeTarget: ProbeTarget | undefined, range: PortRange): string {
   const [port] = range;
   const { PublishedPort: published = 0, TargetPort: target = 0, Protocol: protocol = "tcp" } = port;
-  const host = port.HostIP ?? place?.address ?? "localhost";
+  const host = port.HostIP ?? probeTarget?.address ?? "localhost";
   const address = `${isIPv6(host) ? `[${host}]` : host}:${numbersText(range)}`;
   if (protocol !== "tcp" || range.length > 1) return `${address}/${protocol}`;
   if (target === 443 || target === 8443) return `https://${address}/`;

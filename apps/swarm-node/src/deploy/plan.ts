@@ -111,13 +111,15 @@ function factsOf(
     Node === undefined ? node : `${on} ${Node.Hostname}`,
     ...(StartsEmpty ? [start] : Bytes === undefined ? [] : [sizeText(Bytes)]),
     ...(OtherNodes.length === 0 ? [] : [`${others} ${OtherNodes.join(", ")}`]),
-    ...(StandbyEveryMs === undefined ? [] : [`standby copy every ${everyText(StandbyEveryMs)}`]),
-    ...(StandbyKeepMs === undefined ? [] : [`points in time for ${everyText(StandbyKeepMs)}`]),
+    ...(StandbyEveryMs === undefined
+      ? []
+      : [`standby copy every ${formatInterval(StandbyEveryMs)}`]),
+    ...(StandbyKeepMs === undefined ? [] : [`points in time for ${formatInterval(StandbyKeepMs)}`]),
   ];
 }
 
 /** Formats an interval. Unlike an age, it is not rounded. */
-function everyText(ms: number): string {
+function formatInterval(ms: number): string {
   if (ms > 86_400_000 && ms % 86_400_000 === 0) return `${ms / 86_400_000} days`;
   if (ms % 3_600_000 === 0) return `${ms / 3_600_000} h`;
   return ms % 60_000 === 0 ? `${ms / 60_000} min` : `${ms / 1_000} s`;

@@ -100,11 +100,14 @@ function renderImport({ Name, Move }: PinnedVolumeJson): string {
 function renderService({ Name, State, Message, Reason }: StackServiceStatusJson): string {
   // Print nothing for a service that is next in line, because the manager acts on it within moments.
   if ((Reason ?? reasonOfEarlierServiceStatus(Message)) === "next") return "";
-  return renderLine(`  ${Name}`, State === "ready" ? State : calmText(useCliTerms(Message)));
+  return renderLine(
+    `  ${Name}`,
+    State === "ready" ? State : rewordInitialStatus(useCliTerms(Message)),
+  );
 }
 
 /** Replaces `0 of 2 tasks are running` with a neutral word. Without an appended reason, that message is the normal first step, but reads like a failure. */
-function calmText(text: string): string {
+function rewordInitialStatus(text: string): string {
   return text
     .replace(/^0 of \d+ (?:new )?tasks are running$/, "starting")
     .replace(/^0 of \d+ (?:new )?tasks have completed$/, "running");

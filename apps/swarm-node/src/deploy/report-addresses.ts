@@ -6,11 +6,11 @@ import { AddressProber } from "./address-prober.ts";
 
 /** Tries the ports and routes of a stack from this machine, and prints them with their warnings. */
 export async function reportAddresses(io: StackIo, stack: string): Promise<AddressReport> {
-  const visitor = new AddressProber(io.env);
-  const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack, visitor));
+  const prober = new AddressProber(io.env);
+  const ports = await repeatWhileDown(io, () => describeAddresses(io.client, stack, prober));
   io.out(ports.text);
-  const routes = await printRoutes(io, stack, ports, visitor);
-  io.err(visitor.renderWarnings());
+  const routes = await printRoutes(io, stack, ports, prober);
+  io.err(prober.renderWarnings());
   const addresses = [...ports.addresses, ...routes.addresses];
   io.err(await describeServerErrors(io.client, addresses));
   return { addresses, silent: [...new Set([...ports.silent, ...routes.silent])] };

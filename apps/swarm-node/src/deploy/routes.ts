@@ -19,7 +19,7 @@ export async function printRoutes(
   io: StackIo,
   stack: string,
   { idle, nodes }: Addresses,
-  visitor: AddressProber,
+  prober: AddressProber,
 ): Promise<AddressReport> {
   const read = async (): Promise<RouteJson[]> =>
     (await repeatWhileDown(io, () => listRoutes(io.client))).filter(({ Stack }) => Stack === stack);
@@ -31,13 +31,15 @@ export async function printRoutes(
     await sleep(CERTIFICATE_POLL_MS);
     routes = await read();
   }
-  const places = await visitor.placesOf(nodes);
+  const probeTargets = await prober.resolveTargets(nodes);
   const visits = await Promise.all(
     routes.map(async (route) => {
       const isOpen = route.IsClosed !== true;
-      const answers = isOpen && (await visitor.tryRoute(route, places));
+      const answers = isOpen && (await prober.tryRoute(route, probeTargets));
       const page =
-        isOpen && !idle.has(route.ServiceID) ? await visitor.askRoute(route, places) : {};
+        isOpen && !idle.has(route.ServiceID)
+          ? await prober.requestRoutePage(route, probeTargets)
+          : {};
       const isSilent = page.problem !== undefined && page.status === undefined;
       return { route, answers: answers && !isSilent, ...page };
     }),
@@ -46,17 +48,17 @@ export async function printRoutes(
   const addresses: AddressResult[] = [];
   for (const { route, answers, status, problem } of visits) {
     const { ServiceName: name, URL: url, Redirect: redirect, IsClosed: isClosed = false } = route;
-    const pause = idle.get(route.ServiceID);
+    const idleState = idle.get(route.ServiceID);
     if (isClosed) io.out(`${url} is not open on all nodes\n`);
     else if (redirect !== undefined) io.out(`${url} redirects to ${redirect}\n`);
-    else if (pause === undefined) io.out(`${name} ${verbOf({ answers, status })} at ${url}\n`);
+    else if (idleState === undefined) io.out(`${name} ${verbOf({ answers, status })} at ${url}\n`);
     else io.out(`${name} has no task that runs, so ${url} does not answer\n`);
-    const isDown = redirect === undefined && pause?.isIntended === false;
+    const isDown = redirect === undefined && idleState?.isIntended === false;
     if (isClosed || isDown) silent.push(url);
     addresses.push({
       service: name,
       url,
-      answers: answers && (redirect !== undefined || pause === undefined),
+      answers: answers && (redirect !== undefined || idleState === undefined),
       status,
       problem: isDown ? NO_TASK : (problem ?? route.Problems[0] ?? route.Certificate?.Problem),
     });

@@ -21,7 +21,7 @@ import {
   readForDeployment,
   renderOverrides,
   requireSameVariables,
-  storedValues,
+  fetchStoredVariables,
 } from "./variables.ts";
 
 /** The options that both commands have. */
@@ -47,7 +47,7 @@ export interface RollbackFlags extends ApplyFlags {
   readonly point?: readonly string[];
 }
 
-interface Reporting {
+interface ReportOptions {
   /** Only with `--json`. */
   readonly report?: JsonReport | undefined;
 }
@@ -56,7 +56,7 @@ export async function runDeploy(
   client: FullClient,
   files: LoadOptions,
   flags: DeployFlags,
-  io: CliIo & Reporting,
+  io: CliIo & ReportOptions,
 ): Promise<void> {
   const project = await readForDeployment(client, files);
   const emit = createProgressPrinter(project.model.name, io);
@@ -65,7 +65,7 @@ export async function runDeploy(
   io.err(shared);
   io.report?.warn(shared);
   const readAgain = (stack: string) =>
-    repeatWhileDown({ ...io, emit }, () => storedValues(client, stack));
+    repeatWhileDown({ ...io, emit }, () => fetchStoredVariables(client, stack));
   const options: DeployOptions = {
     ...optionsOf(flags, io),
     confirm: async () => {
@@ -137,7 +137,7 @@ function optionsOf({ dryRun, detach, force, yes }: ApplyFlags, io: CliIo): Apply
  * @throws DeployError if the swarm does not serve one of its ports or routes. An address that is merely unreachable from this machine causes only a warning.
  */
 async function printResult(
-  io: StackIo & Reporting,
+  io: StackIo & ReportOptions,
   { stack, plan, revision }: DeployResult,
   { detach }: ApplyFlags,
 ): Promise<void> {

@@ -22,14 +22,14 @@ export async function describeServerErrors(
     ...failed
       .filter(({ service }) => service === name)
       .map(({ url, problem }) => `Warning: ${name} fails at ${url} with ${problem}`),
-    ...(await lastOutput(client, name)),
+    ...(await readLastOutput(client, name)),
     `  It was not rolled back, and may still be starting. See \`swarm-node service logs --tail 50 ${name}\`.`,
   ]);
   return renderLines(lines.flat());
 }
 
 /** The last log lines of one running task. The service's log would also include tasks of earlier revisions. */
-async function lastOutput({ tasks }: Client, service: string): Promise<string[]> {
+async function readLastOutput({ tasks }: Client, service: string): Promise<string[]> {
   const signal = AbortSignal.timeout(REACH_RESPONSE_TIMEOUT_MS);
   const lines: string[] = [];
   try {

@@ -24,7 +24,7 @@ export interface StoredProject extends Project {
 }
 
 /** Fetches a stack's stored variables. A manager of an earlier release lacks the endpoint, and so stores none. */
-export function storedValues({ variables }: FullClient, stack: string): Promise<Values> {
+export function fetchStoredVariables({ variables }: FullClient, stack: string): Promise<Values> {
   return variables.values(stack).catch((error: unknown) => {
     if (isNotFound(error)) return {};
     throw error;
@@ -47,14 +47,14 @@ export function readForDeployment(
   options: LoadOptions,
 ): Promise<StoredProject> {
   return readProject(options, (stack) =>
-    storedValues(client, stack).catch(async (error: unknown) => {
-      throw await withMistakes(error, options);
+    fetchStoredVariables(client, stack).catch(async (error: unknown) => {
+      throw await withComposeErrors(error, options);
     }),
   );
 }
 
 /** Adds errors in the Compose files to a failure. They can be found without a swarm, although a stored variable might have fixed them. */
-async function withMistakes(cause: unknown, options: LoadOptions): Promise<unknown> {
+async function withComposeErrors(cause: unknown, options: LoadOptions): Promise<unknown> {
   try {
     await translateProject(await loadProject(options));
     return cause;

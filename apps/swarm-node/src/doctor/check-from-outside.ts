@@ -20,24 +20,24 @@ export async function checkFromOutside(client: Client, env: Environment): Promis
   const routes = [...new Map(paths.map((route) => [route.Host, route])).values()];
   if (routes.length === 0 && published.length === 0) return [];
   const nodes = (await client.nodes.list()).filter(({ Status }) => Status.State === "ready");
-  const places = await mapLimited(nodes, REACH_CONCURRENCY, (node) =>
+  const targets = await mapLimited(nodes, REACH_CONCURRENCY, (node) =>
     resolveProbeTarget(node, env),
   );
-  const checkNode = async (place: ProbeTarget): Promise<Finding[]> => {
-    const ofRoutes = new Set(routes.flatMap((route) => routePortsOf(place, route)));
-    const own = published.filter(({ nodeId = place.node.ID }) => nodeId === place.node.ID);
+  const checkNode = async (target: ProbeTarget): Promise<Finding[]> => {
+    const ofRoutes = new Set(routes.flatMap((route) => routePortsOf(target, route)));
+    const own = published.filter(({ nodeId = target.node.ID }) => nodeId === target.node.ID);
     const ports = [...new Set([...ofRoutes, ...own.map(({ port }) => port)])].slice(
       0,
       REACH_PORTS_MAX,
     );
-    const tried = await Promise.all(ports.map((port) => tryPort(place, port, ofRoutes.has(port))));
-    const subject = `this machine -> ${place.name}`;
+    const tried = await Promise.all(ports.map((port) => tryPort(target, port, ofRoutes.has(port))));
+    const subject = `this machine -> ${target.name}`;
     const obstacles = tried.filter((obstacle) => obstacle !== undefined);
     if (ports.length === 0 || obstacles.length > 0) return warningsOf(subject, obstacles);
     return [{ level: "ok", check: "outside-port", subject, message: `TCP ${ports.join(", ")}` }];
   };
   const checkName = async (route: RouteJson): Promise<Finding[]> => {
-    const { answers, obstacles } = await probeRoute(route, places);
+    const { answers, obstacles } = await probeRoute(route, targets);
     const subject = `this machine -> ${route.Host}`;
     if (!answers || obstacles.length > 0) return warningsOf(subject, obstacles);
     const message =
@@ -45,7 +45,7 @@ export async function checkFromOutside(client: Client, env: Environment): Promis
     return [{ level: "ok", check: "outside-name", subject, message }];
   };
   const [ofNodes, ofNames] = await Promise.all([
-    mapLimited(places, REACH_CONCURRENCY, checkNode),
+    mapLimited(targets, REACH_CONCURRENCY, checkNode),
     mapLimited(routes, REACH_CONCURRENCY, checkName),
   ]);
   const known = new Set(ofNodes.flat().map(({ message }) => message));

@@ -12,7 +12,7 @@ import { archiveEntryOf, streamArchive, listFolder } from "@waggle/deploy/intern
 import { codeOf, refusal } from "../errors.ts";
 import { COPY_TIMEOUT_MS } from "../limits.ts";
 
-interface Place {
+interface TaskPath {
   readonly task: string;
   readonly path: string;
 }
@@ -27,13 +27,13 @@ function routeOf(task: string): string {
 /** Copies to this machine. The archive is unpacked into a new folder first, so a broken transfer replaces no file. */
 export async function download(
   client: Client,
-  { task, path }: Place,
+  { task, path }: TaskPath,
   destination: string,
 ): Promise<void> {
   const archive = client.stream("GET", routeOf(task), { query: { path } });
   if (destination === "-") return pipeline(archive, process.stdout, { end: false });
   const target = await realpath(destination).catch(() => resolve(destination));
-  const isFolder = (await statsOf(target))?.isDirectory() === true;
+  const isFolder = (await tryLstat(target))?.isDirectory() === true;
   const parent = isFolder ? target : dirname(target);
   const staging = await mkdtemp(join(parent, ".swarm-node-cp-")).catch((cause: unknown) => {
     throw refusal(`cannot write to ${parent} (${codeOf(cause)}). Nothing was copied.`);
@@ -74,7 +74,7 @@ async function unpack(archive: AsyncIterable<Uint8Array>, folder: string): Promi
 
 /** Moves a file or folder. It follows no link at the destination. */
 async function merge(source: string, target: string): Promise<void> {
-  const [from, to] = [await lstat(source), await statsOf(target)];
+  const [from, to] = [await lstat(source), await tryLstat(target)];
   // Moving a folder, or its entries, needs the right to write to it.
   if (from.isDirectory()) await chmod(source, from.mode | 0o700);
   if (to?.isDirectory() === true && from.isDirectory()) {
@@ -87,7 +87,7 @@ async function merge(source: string, target: string): Promise<void> {
   }
 }
 
-function statsOf(path: string): Promise<Stats | undefined> {
+function tryLstat(path: string): Promise<Stats | undefined> {
   return lstat(path).catch(() => undefined);
 }
 
@@ -95,7 +95,7 @@ function statsOf(path: string): Promise<Stats | undefined> {
 export async function upload(
   client: Client,
   source: string,
-  { task, path }: Place,
+  { task, path }: TaskPath,
   copyUIDGID: boolean,
 ): Promise<void> {
   const put = async (folder: string, content: AsyncIterable<Uint8Array>): Promise<void> => {

@@ -63,8 +63,8 @@ export class DetachedNode {
     });
     if (isUp === true) return;
     // Read only the new part of the log. It is never rotated, so the whole file may exceed the maximum string length.
-    const said = await text(createReadStream(this.logFile, { start }));
-    const last = said.trimEnd().split("\n").at(-1);
+    const newOutput = await text(createReadStream(this.logFile, { start }));
+    const last = newOutput.trimEnd().split("\n").at(-1);
     throw notStarted(
       last ? `${this.logFile} ends with: ${last}` : `it has written nothing to ${this.logFile}.`,
     );

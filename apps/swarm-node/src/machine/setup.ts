@@ -20,9 +20,9 @@ import { packageFolder } from "../own-files.ts";
 import { pingNode, usualSockets } from "../remote/dial-stdio.ts";
 import { VERSION } from "../version.ts";
 import { optionsAfterLostAddress } from "./lost-address.ts";
-import { provideNode } from "./provide-node.ts";
+import { ensureNodeJs } from "./ensure-nodejs.ts";
 import { startService } from "./start-service.ts";
-import { admitUser, hasSystemd, NODE_WAIT } from "./system.ts";
+import { addUserToSocketGroup, hasSystemd, NODE_WAIT } from "./system.ts";
 
 /** `PREFIX/lib/waggle`, whose folder `releases` has this program. */
 export function installationFolder(): string {
@@ -36,7 +36,7 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   const release = packageFolder();
   const folder = installationFolder();
   const isRunning = await checkNode(request, io);
-  const node = await provideNode(folder, request.node);
+  const node = await ensureNodeJs(folder, request.node);
   const program = [node, join(release, "bundle", "main.js")] as const;
   const launcher = resolve(folder, "../../bin/swarm-node");
   const script = `#!/bin/sh\n# Node ${process.version}\nexec ${program.map(quote).join(" ")} "$@"\n`;
@@ -44,12 +44,13 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   const dataDirectory = defaultDataDirectory(io.env);
   const { mustRestart = false, wanted } = request;
   const options = request.options ?? (await optionsAfterLostAddress(dataDirectory, wanted));
-  const how = await startService(
+  const startMessage = await startService(
     { folder, program, options, isRunning, mustRestart: isUpdate || mustRestart },
     io,
   );
   const notes = [
-    how ?? "A node runs there that this command did not start. Restart it yourself to update it.",
+    startMessage ??
+      "A node runs there that this command did not start. Restart it yourself to update it.",
   ];
   if (!isRunning) await checkNode(request, io);
   // The launcher is written last, so that the next run knows whether this one got as far.
@@ -59,10 +60,11 @@ export async function setUpMachine(request: SetupRequest, io: CliIo): Promise<Se
   await removeOldReleases(release);
   const shared = sharedSocketOf(SYSTEM_DATA_DIRECTORY);
   const gid = isRoot() ? (await stat(shared)).gid : undefined;
-  const group = gid === undefined ? undefined : await admitUser(request.user, String(gid));
+  const group =
+    gid === undefined ? undefined : await addUserToSocketGroup(request.user, String(gid));
   if (group !== undefined)
     notes.push(`Added ${request.user} to the group ${group}, whose members control the swarm.`);
-  const result = { notes, node, gid, isForeign: how === undefined };
+  const result = { notes, node, gid, isForeign: startMessage === undefined };
   const engine = await findEngine({ env: io.env });
   notes.push(
     engine === undefined
@@ -101,9 +103,9 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
       throw refusal(
         `its node has the release ${version}, and yours is ${VERSION}. The node was not changed. Update your swarm-node first.`,
       );
-    const ask = async (): Promise<SwarmInfoJson> =>
+    const fetchSwarmInfo = async (): Promise<SwarmInfoJson> =>
       (await createClient({ socketPath }).info()).Swarm;
-    const own = await ask();
+    const own = await fetchSwarmInfo();
     if (
       own.NodeID === "" ||
       members === undefined ||
@@ -113,7 +115,7 @@ async function checkNode({ members }: SetupRequest, { env }: CliIo): Promise<boo
       return true;
     // The node may not have learned yet that it was removed from this swarm.
     const knowsMember = own.RemoteManagers?.some(({ NodeID }) => members.includes(NodeID));
-    const hasLearnedOfRemoval = async () => (wasRemoved(await ask()) ? true : undefined);
+    const hasLearnedOfRemoval = async () => (wasRemoved(await fetchSwarmInfo()) ? true : undefined);
     if (knowsMember && (await waitFor(NODE_WAIT, hasLearnedOfRemoval))) return true;
     throw refusal(
       "its node belongs to another swarm, and stays there. To move it, run `swarm-node leave` on that machine first.",

@@ -6,7 +6,7 @@ import { type CliIo, defaultDataDirectory } from "../io/cli-io.ts";
 import { findSystemd, installUnit, readUnit, UNIT } from "../systemd/install.ts";
 import { hasUsualSocket, renderUnit, withOption, withOptionsOf } from "../systemd/unit.ts";
 import { DetachedNode } from "./detached-node.ts";
-import { hasSystemd, provideSocketGroup, tryProgram } from "./system.ts";
+import { hasSystemd, ensureSocketGroup, tryProgram } from "./system.ts";
 
 /** What is installed on this machine. */
 export interface Installation {
@@ -39,7 +39,7 @@ export async function startService(
   const detached = new DetachedNode(folder, dataDirectory);
   const running = await detached.find();
   if (isRunning && unit === undefined && running === undefined) return undefined;
-  const group = isRoot() ? await provideSocketGroup() : [];
+  const group = isRoot() ? await ensureSocketGroup() : [];
   const command = [...program, "run", `--data-dir=${dataDirectory}`, ...group] as const;
   const start = async (more: readonly string[]): Promise<void> => {
     if (systemd !== undefined) {

@@ -25,7 +25,7 @@ export const NODE_WAIT: WaitOptions = { timeoutMs: MACHINE_WAIT_MS, pollMs: 100 
 const OWN_GROUP = "waggle";
 
 /** The options of `run` that give the socket of a node running as root to a group. By default it goes to `docker`, if that exists. */
-export async function provideSocketGroup(): Promise<string[]> {
+export async function ensureSocketGroup(): Promise<string[]> {
   if ((await tryProgram("getent", "group", "docker")) !== undefined) return [];
   const found =
     (await tryProgram("getent", "group", OWN_GROUP)) ??
@@ -40,7 +40,7 @@ export async function removeSocketGroup(): Promise<void> {
 }
 
 /** Adds a user to the group of the socket. Resolves to its name, or to `undefined` if the user needs no change. */
-export async function admitUser(user: string, gid: string): Promise<string | undefined> {
+export async function addUserToSocketGroup(user: string, gid: string): Promise<string | undefined> {
   if ((await tryProgram("id", "-u", user)) === "0") return undefined;
   if ((await tryProgram("id", "-G", user))?.split(" ").includes(gid) === true) return undefined;
   const group = gid === "0" ? undefined : (await tryProgram("getent", "group", gid))?.split(":")[0];

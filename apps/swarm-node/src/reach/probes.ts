@@ -11,7 +11,7 @@ import { REACH_RESPONSE_TIMEOUT_MS, REACH_CONNECT_MS, REACH_RETRIES_MS } from ".
 
 /** The relay's health endpoint. The query keeps the relay from treating the client as a load balancer. */
 const HEALTH = "/.well-known/waggle/health?once";
-const HEALTH_ANSWER = /^(?:ok|draining)\n$/;
+const HEALTH_RESPONSE = /^(?:ok|draining)\n$/;
 
 /** Why a probe got no response. */
 export interface ProbeFailure {
@@ -46,21 +46,21 @@ export function lookUpHost(name: string): Promise<string[] | string> {
 
 /** Opens a TCP connection, and closes it. */
 export function probeTcpPort(host: string, port: number): Promise<ProbeFailure | undefined> {
-  return repeated(() => withConnection(host, port, () => Promise.resolve(undefined)));
+  return retryProbe(() => withConnection(host, port, () => Promise.resolve(undefined)));
 }
 
 /** Requests the relay's health check, which reaches no task. */
 export function probeRelay(address: string, url: URL): Promise<RelayProbeResult | ProbeFailure> {
-  const ask = async (plain: Socket): Promise<RelayProbeResult> => {
+  const probe = async (plain: Socket): Promise<RelayProbeResult> => {
     const { socket, response } = await get(plain, new URL(HEALTH, url));
     const [start] = (await response.setEncoding("utf8").take(1).toArray()) as string[];
     const isDistrusted = socket instanceof TLSSocket && !socket.authorized;
     return {
-      isRelay: HEALTH_ANSWER.test(start ?? ""),
+      isRelay: HEALTH_RESPONSE.test(start ?? ""),
       distrust: isDistrusted ? String(socket.authorizationError) : undefined,
     };
   };
-  return repeated(() => withConnection(address, portOfUrl(url), ask));
+  return retryProbe(() => withConnection(address, portOfUrl(url), probe));
 }
 
 /** Requests a page from the application at `address`, whatever the URL's name resolves to. */
@@ -123,15 +123,15 @@ async function withConnection<T>(
 }
 
 /** Retries a probe. A task that has just started may not listen yet, and a node may not have its route yet. */
-async function repeated<T extends object | undefined>(ask: () => Promise<T>): Promise<T> {
-  const isEarly = ({ step, code }: ProbeFailure): boolean =>
+async function retryProbe<T extends object | undefined>(probe: () => Promise<T>): Promise<T> {
+  const isTransient = ({ step, code }: ProbeFailure): boolean =>
     step === "port" ? code === "ECONNREFUSED" : code !== "ETIMEDOUT";
   for (const waitMs of REACH_RETRIES_MS) {
-    const result = await ask();
-    if (!isFailure(result) || !isEarly(result)) return result;
+    const result = await probe();
+    if (!isFailure(result) || !isTransient(result)) return result;
     await sleep(waitMs);
   }
-  return ask();
+  return probe();
 }
 
 function reasonOf(error: unknown): string {

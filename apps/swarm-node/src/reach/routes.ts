@@ -89,7 +89,7 @@ export async function probeRoute(
   );
   const judged = usable.length > 0 ? usable : results;
   const verdicts = judged.map(({ address, result }) =>
-    judge(route, result, { address, place: placeAt(address), fix }),
+    diagnoseAddress(route, result, { address, place: placeAt(address), fix }),
   );
   const at = verdicts.findIndex(
     (each) => each === undefined || each.check === "outside-certificate",
@@ -126,7 +126,7 @@ interface Target {
   readonly fix: string;
 }
 
-function judge(
+function diagnoseAddress(
   route: RouteJson,
   result: RelayProbeResult | ProbeFailure,
   { address, place, fix }: Target,
@@ -135,7 +135,7 @@ function judge(
   const leads = `the DNS record of ${route.Host} leads to ${address}`;
   if (!isFailure(result)) {
     // Relays of earlier releases have no health check.
-    if (result.isRelay || place !== undefined) return judgeCertificate(route, result.distrust);
+    if (result.isRelay || place !== undefined) return diagnoseCertificate(route, result.distrust);
     return { check: "outside-name", message: `${leads}, where another server answers`, fix };
   }
   const message = `${leads}, whose port ${port} gives no answer (${result.code})`;
@@ -144,7 +144,7 @@ function judge(
   return { check: "outside-port", message, fix: `swarm-node explain node ${place.name}` };
 }
 
-function judgeCertificate(
+function diagnoseCertificate(
   { Host: host, Certificate: certificate }: RouteJson,
   distrust: string | undefined,
 ): ConnectivityProblem | undefined {

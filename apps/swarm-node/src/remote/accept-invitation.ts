@@ -79,7 +79,9 @@ async function fetchAuthority(
   const deadline = setTimeout(end, SSH_TIMEOUT_MS);
   const stopListening = contexts.onAbort(interrupted, end);
   try {
-    return await Promise.any(machines.map((at) => authorityAt(at, fingerprint, done.signal)));
+    return await Promise.any(
+      machines.map((at) => fetchCaCertificate(at, fingerprint, done.signal)),
+    );
   } catch (cause) {
     const reasons = (cause as AggregateError).errors.map(messageOf).join("\n");
     const advice =
@@ -93,7 +95,7 @@ async function fetchAuthority(
 }
 
 /** Fetches a manager's CA certificate. Nothing is sent on this connection, because nothing is verified yet. @throws MachineFailure */
-async function authorityAt(
+async function fetchCaCertificate(
   address: contexts.TlsAddress,
   fingerprint: string,
   signal: AbortSignal,

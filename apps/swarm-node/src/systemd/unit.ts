@@ -65,10 +65,10 @@ export function withOptionsOf(installed: string | undefined, unit: string): stri
 
 /** Sets an option of the node, such as `--listen-addr=eth1`. */
 export function withOption(unit: string, option: string): string {
-  const present = new RegExp(` "?${option.slice(0, option.indexOf("="))}=\\S*`, "g");
+  const existingOption = new RegExp(` "?${option.slice(0, option.indexOf("="))}=\\S*`, "g");
   return unit.replace(
     /^ExecStart=.*$/m,
-    (line) => `${line.replace(present, "")} ${quoteArgument(option)}`,
+    (line) => `${line.replace(existingOption, "")} ${quoteArgument(option)}`,
   );
 }
 

@@ -183,9 +183,9 @@ async function chooseManager(all: readonly Machine[], signal: AbortSignal): Prom
   for (const other of others) other.destroy();
   if (best !== undefined) return best;
   const failures = results.filter((result) => result instanceof MachineFailure);
-  const asking = all[failures.findIndex(({ kind }) => kind === "login")];
-  if (signal.aborted || asking?.allowQuestions?.() !== true) throw new NoMachineError(failures);
-  return chooseManager([asking], signal);
+  const needsLogin = all[failures.findIndex(({ kind }) => kind === "login")];
+  if (signal.aborted || needsLogin?.allowQuestions?.() !== true) throw new NoMachineError(failures);
+  return chooseManager([needsLogin], signal);
 }
 
 /** Starts the next machine when one has failed, or has used up its head start. The results are in the machines' order. */
@@ -196,7 +196,7 @@ async function race(
   const decided = new AbortController();
   const stopForwarding = onAbort(signal, () => decided.abort());
   const attempts: Promise<Tunnel | MachineFailure>[] = [];
-  let patience: NodeJS.Timeout | undefined;
+  let graceTimer: NodeJS.Timeout | undefined;
   const attempt = async (machine: Machine): Promise<Tunnel | MachineFailure> => {
     const result = await machine
       .open(decided.signal)
@@ -207,7 +207,7 @@ async function race(
       );
     if (result instanceof MachineFailure) return result;
     if (result.state === SERVING) decided.abort();
-    patience ??= setTimeout(() => decided.abort(), MACHINE_SILENCE_MS);
+    graceTimer ??= setTimeout(() => decided.abort(), MACHINE_SILENCE_MS);
     return result;
   };
   await new Promise<void>((allStarted) => {
@@ -229,7 +229,7 @@ async function race(
     start(0);
   });
   const results = await Promise.all(attempts);
-  clearTimeout(patience);
+  clearTimeout(graceTimer);
   stopForwarding();
   return results;
 }

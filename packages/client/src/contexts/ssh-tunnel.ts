@@ -22,13 +22,13 @@ export class SshTunnel extends Tunnel {
     super(ssh, child.stdout, child.stdin);
     this.#ssh = ssh;
     this.#child = child;
-    let isAsked = false;
-    this.once("request", () => (isAsked = true));
+    let hasSentRequest = false;
+    this.once("request", () => (hasSentRequest = true));
     const afterNoise = skipUntilResponse();
     child.stdout.on("data", (chunk: Buffer) => {
       this.recordActivity();
       // A node never sends data first, but a shell's startup files may.
-      const bytes = isAsked ? afterNoise(chunk) : undefined;
+      const bytes = hasSentRequest ? afterNoise(chunk) : undefined;
       if (bytes !== undefined && !this.push(bytes)) child.stdout.pause();
     });
     child.stdout.on("end", () => this.ended());
@@ -37,7 +37,8 @@ export class SshTunnel extends Tunnel {
       if (state !== undefined) this.report(state);
     });
     void ended.then((failure) => {
-      if (!isAsked) this.destroy(failure ?? new MachineFailure(ssh.address, "the node hung up"));
+      if (!hasSentRequest)
+        this.destroy(failure ?? new MachineFailure(ssh.address, "the node hung up"));
       else if (failure !== undefined && child.exitCode !== null) this.reset("ssh has ended");
     });
   }
@@ -53,12 +54,12 @@ export class SshTunnel extends Tunnel {
   }
 
   /** Whether the silence has a local cause: reports queue behind unread output, or the user is at an ssh prompt. */
-  protected isHeldUp(): boolean {
+  protected isBlockedLocally(): boolean {
     return this.#child.stdout.isPaused() || (this.state === "" && this.#ssh.questions === "now");
   }
 }
 
-const ANSWER_START = "HTTP/1.1 ";
+const RESPONSE_PREFIX = "HTTP/1.1 ";
 
 /**
  * Returns a filter that drops all bytes before the node's first response. The output of a shell's start files can arrive after
@@ -69,8 +70,8 @@ function skipUntilResponse(): (chunk: Buffer) => Buffer | undefined {
   return (chunk) => {
     if (tail === undefined) return chunk;
     const bytes = Buffer.concat([tail, chunk]);
-    const start = bytes.indexOf(ANSWER_START);
-    tail = start < 0 ? bytes.subarray(-ANSWER_START.length) : undefined;
+    const start = bytes.indexOf(RESPONSE_PREFIX);
+    tail = start < 0 ? bytes.subarray(-RESPONSE_PREFIX.length) : undefined;
     return start < 0 ? undefined : bytes.subarray(start);
   };
 }

@@ -43,9 +43,13 @@ export class Ssh implements Machine {
   #settings: Promise<string> | undefined;
   #defaults: Promise<string[]> | undefined;
 
-  constructor(address: SshAddress, env: Environment, questions: PromptPolicy = "as-last-resort") {
+  constructor(
+    address: SshAddress,
+    env: Environment,
+    promptPolicy: PromptPolicy = "as-last-resort",
+  ) {
     this.address = address;
-    this.questions = isatty(0) ? questions : "never";
+    this.questions = isatty(0) ? promptPolicy : "never";
     this.#env = env;
   }
 
@@ -129,17 +133,17 @@ export class Ssh implements Machine {
   }
 
   async #awaitEnd(child: ChildProcessWithoutNullStreams): Promise<MachineFailure | undefined> {
-    let said = "";
+    let stderrText = "";
     child.stderr.setEncoding("utf8").on("data", (more: string) => {
-      said = (said + more).slice(-limits.SSH_MESSAGE_CHARS_MAX);
+      stderrText = (stderrText + more).slice(-limits.SSH_MESSAGE_CHARS_MAX);
     });
-    const saidAll = new Promise((resolve) => child.stderr.on("close", resolve));
+    const stderrClosed = new Promise((resolve) => child.stderr.on("close", resolve));
     try {
       const [code] = (await once(child, "exit")) as [number | null];
       if (code !== 0)
-        await Promise.race([saidAll, sleep(LAST_MESSAGES_MS, 0, { ref: !child.killed })]);
+        await Promise.race([stderrClosed, sleep(LAST_MESSAGES_MS, 0, { ref: !child.killed })]);
       child.stderr.destroy();
-      return code === 0 ? undefined : explainExit(this.address, code, said);
+      return code === 0 ? undefined : explainExit(this.address, code, stderrText);
     } catch (error) {
       const isMissing = codeOf(error) === "ENOENT";
       const reason = isMissing ? "this machine has no `ssh`. Install OpenSSH." : messageOf(error);
@@ -201,31 +205,31 @@ const [SSH_FAILED, NOT_FOUND] = [255, 127];
 export function explainExit(
   address: SshAddress,
   code: number | null,
-  said: string,
+  stderrText: string,
 ): MachineFailure {
   const login = `${address.port === undefined ? "" : `-p ${address.port} `}${address.destination}`;
   const add = `\`swarm-node machine add ${address.url.slice("ssh://".length)}\``;
-  const last = oneLine(said.trim().split("\n").at(-1) ?? "") || `exit code ${code}`;
+  const last = oneLine(stderrText.trim().split("\n").at(-1) ?? "") || `exit code ${code}`;
   const failure = (reason: string, kind?: FailureKind): MachineFailure =>
     new MachineFailure(address, reason, kind);
   if (code === SSH_FAILED) {
-    if (said.includes("IDENTIFICATION HAS CHANGED"))
+    if (stderrText.includes("IDENTIFICATION HAS CHANGED"))
       return failure(
         `its host key has changed. Find out why; \`ssh ${login}\` shows the new key and how to remove the old one.`,
       );
-    if (said.includes("Host key verification failed"))
+    if (stderrText.includes("Host key verification failed"))
       return failure(
         `its host key is unknown. Run \`ssh ${login}\` once and compare the key, or add it to ~/.ssh/known_hosts.`,
         "login",
       );
-    if (/Permission denied \(|Too many authentication failures/.test(said))
+    if (/Permission denied \(|Too many authentication failures/.test(stderrText))
       return failure(
         `it refused your key. Check the user's name, and load the key with \`ssh-add\` or install it with \`ssh-copy-id ${login}\`.`,
         "login",
       );
     return failure(`ssh failed (${last}). Check that \`ssh ${login}\` works.`, "connection");
   }
-  const [, error, socket] = /^dial-stdio: failed (\S+) (.*)/m.exec(said) ?? [];
+  const [, error, socket] = /^dial-stdio: failed (\S+) (.*)/m.exec(stderrText) ?? [];
   if (error === "EACCES")
     return failure(
       `this user may not open the node's socket ${socket}. As root there, add the user to the socket's group. If the user may use sudo, ${add} does that.`,
@@ -234,10 +238,10 @@ export function explainExit(
     return failure(`no node runs there (${error} at ${socket}). ${add} starts it.`);
   if (code === NOT_FOUND && last.includes("swarm-node") && !last.includes("exec: /"))
     return failure(`swarm-node is not installed there. ${add} installs it.`, "not-installed");
-  if (said.includes("unknown command 'dial-stdio'"))
+  if (stderrText.includes("unknown command 'dial-stdio'"))
     return failure(`its swarm-node is too old for contexts. ${add} updates it.`);
   // An error of the program can have several lines.
-  const [, own = last] = /^swarm-node: (.*)/ms.exec(said) ?? [];
+  const [, own = last] = /^swarm-node: (.*)/ms.exec(stderrText) ?? [];
   return failure(oneLine(own));
 }
 

@@ -90,8 +90,8 @@ export function readContexts(env: Environment): Contexts {
     return parseContexts(readFileSync(file, "utf8"));
   } catch (cause) {
     // With `su` or `setpriv`, HOME can be that of another user.
-    const isOfOthers = codeOf(cause) === "EACCES" && !existsSync(file);
-    if (isOfOthers || ["ENOENT", "ENOTDIR"].includes(codeOf(cause))) return none;
+    const isOtherUsersHome = codeOf(cause) === "EACCES" && !existsSync(file);
+    if (isOtherUsersHome || ["ENOENT", "ENOTDIR"].includes(codeOf(cause))) return none;
     const message = `cannot read the contexts in ${file} (${messageOf(cause)}). Repair or delete that file.`;
     throw new ContextError("unreadable", message, { cause });
   }

@@ -114,7 +114,7 @@ class TlsTunnel extends Tunnel {
   }
 
   /** Always false: the state is polled over a separate connection, which unread data cannot block. */
-  protected isHeldUp(): boolean {
+  protected isBlockedLocally(): boolean {
     return false;
   }
 }

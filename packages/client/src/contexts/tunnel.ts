@@ -122,7 +122,7 @@ export abstract class Tunnel extends Duplex {
   protected abstract handles(): readonly { ref(): unknown; unref(): unknown }[];
 
   /** Whether the current silence has a local cause. */
-  protected abstract isHeldUp(): boolean;
+  protected abstract isBlockedLocally(): boolean;
 
   /** Call it when data arrives. */
   protected recordActivity(): void {
@@ -136,7 +136,7 @@ export abstract class Tunnel extends Duplex {
   }
 
   #tick(): void {
-    if (this.isHeldUp()) return;
+    if (this.isBlockedLocally()) return;
     this.#silentMs += TICK_MS;
     if (this.#silentMs >= SSH_TIMEOUT_MS)
       this.reset(`no answer for ${SSH_TIMEOUT_MS / 1_000} s. The machine or its node hangs.`);

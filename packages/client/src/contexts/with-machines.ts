@@ -23,10 +23,10 @@ import type { Machine } from "./tunnel.ts";
 export function loadMachines(
   context: Context,
   env: Environment,
-  questions?: PromptPolicy,
+  promptPolicy?: PromptPolicy,
 ): Machine[] {
   if (!isUserContext(context))
-    return context.machines.map((address) => new Ssh(address, env, questions));
+    return context.machines.map((address) => new Ssh(address, env, promptPolicy));
   const credentials = loadCredentials(context, env);
   return context.machines.map((address) => new TlsMachine(address, credentials));
 }
@@ -63,9 +63,9 @@ export function withManagers<T>(
   context: Context,
   { env, signal }: { readonly env: Environment; readonly signal: AbortSignal },
   use: (client: RemoteClient) => Promise<T>,
-  questions?: PromptPolicy,
+  promptPolicy?: PromptPolicy,
 ): Promise<T> {
-  return withMachines(loadMachines(context, env, questions), signal, async (client) => {
+  return withMachines(loadMachines(context, env, promptPolicy), signal, async (client) => {
     const result = await use(client).finally(async () => {
       const machine = client.machine();
       if (!(machine instanceof TlsMachine) || machine.managers.length === 0) return;

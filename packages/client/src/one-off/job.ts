@@ -24,7 +24,7 @@ const WHILE_RUNNING = ["starting", "running"];
 export class OneOffJob {
   readonly #http: Connection;
   readonly #job: OneOffCreatedJson;
-  readonly #over = new AbortController();
+  readonly #lifetime = new AbortController();
   #removal: Promise<void> | undefined;
 
   constructor(http: Connection, job: OneOffCreatedJson) {
@@ -35,7 +35,7 @@ export class OneOffJob {
 
   /** Aborted when the command is removed, or its task is lost. The reason is the error for the caller. */
   get signal(): AbortSignal {
-    return this.#over.signal;
+    return this.#lifetime.signal;
   }
 
   /** Resolves to the task when its node has prepared it. @throws ClientError `stuck`, `refused` */
@@ -85,7 +85,7 @@ export class OneOffJob {
 
   /** Stops and removes the command. Never rejects: without renewals, the managers remove it too. */
   remove(reason: unknown = this.#error("interrupted", "was removed")): Promise<void> {
-    this.#over.abort(reason);
+    this.#lifetime.abort(reason);
     return (this.#removal ??= this.#http
       .call(endpoints.removeOneOff, { params: { id: this.#job.ID }, timeoutMs: REQUEST_TIMEOUT_MS })
       .catch(() => undefined));

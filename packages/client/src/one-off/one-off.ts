@@ -91,11 +91,13 @@ async function* removingOnLoss(
     // The node has responded that it has closed the streams.
     const isClosed =
       isClientError(cause) && cause.code === "refused" && [0, 409].includes(cause.status);
-    const goesOn = isClosed && !isInputCut();
-    const outcome = goesOn ? "It was not stopped." : "It was stopped, and may have run in part.";
+    const keepsRunning = isClosed && !isInputCut();
+    const outcome = keepsRunning
+      ? "It was not stopped."
+      : "It was stopped, and may have run in part.";
     const message = `the connection to the one-off command was lost: ${messageOf(cause).replace(/\.$/, "")}. ${outcome}`;
     const error = new ClientError("interrupted", message, { cause });
-    if (!goesOn) await job.remove(error);
+    if (!keepsRunning) await job.remove(error);
     throw error;
   }
 }

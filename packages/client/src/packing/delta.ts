@@ -1,10 +1,10 @@
 // A delta is a list of blocks, and a block is a list of steps. A step has a length of 4 bytes and a position of 6 bytes.
-// It copies from that position of the bases. If the position is `NEW`, the step's bytes follow inline instead.
+// It copies from that position of the bases. If the position is `LITERAL`, the step's bytes follow inline instead.
 import { BLOCK_BYTES, OUTPUT_CHUNK_BYTES } from "./limits.ts";
 import { keyOf, type PieceIndex, splitIntoPieces } from "./pieces.ts";
 
 const STEP_BYTES = 10;
-const NEW = 2 ** 48 - 1;
+const LITERAL = 2 ** 48 - 1;
 
 interface DeltaStep {
   readonly position: number;
@@ -21,12 +21,12 @@ export async function* encodeDelta(
   let covered = 0;
   for await (const pieces of splitIntoPieces(content)) {
     for (const piece of pieces) {
-      const position = index.size === 0 ? NEW : (index.get(keyOf(piece)) ?? NEW);
+      const position = index.size === 0 ? LITERAL : (index.get(keyOf(piece)) ?? LITERAL);
       let step = steps.at(-1);
       if (step === undefined || position !== nextPositionOf(step))
         steps.push((step = { position, length: 0, parts: [] }));
       step.length += piece.length;
-      if (position === NEW) step.parts.push(piece);
+      if (position === LITERAL) step.parts.push(piece);
       covered += piece.length;
       if (covered < BLOCK_BYTES) continue;
       covered = 0;
@@ -37,7 +37,7 @@ export async function* encodeDelta(
 }
 
 function nextPositionOf({ position, length }: DeltaStep): number {
-  return position === NEW ? NEW : position + length;
+  return position === LITERAL ? LITERAL : position + length;
 }
 
 function blockOf(steps: readonly DeltaStep[]): Buffer {
@@ -66,11 +66,12 @@ export async function* applyDelta(
       if (at + STEP_BYTES > block.length) throw new RangeError("a step is cut off");
       const [length, position] = [block.readUInt32BE(at), block.readUIntBE(at + 4, 6)];
       at += STEP_BYTES;
-      if (position === NEW && at + length > block.length) throw new RangeError("a step is cut off");
+      if (position === LITERAL && at + length > block.length)
+        throw new RangeError("a step is cut off");
       for (let done = 0; done < length;) {
         const wanted = Math.min(length - done, output.length - filled);
         const part =
-          position === NEW
+          position === LITERAL
             ? block.subarray(at, (at += wanted))
             : await readBases(position + done, wanted);
         output.set(part, filled);

@@ -30,7 +30,9 @@ export async function* splitIntoPieces(
     const pieces = [];
     while (rest.length > restBytes) {
       const isHeader = leftInFile === 0;
-      const end = isHeader ? TAR_BLOCK_BYTES : cutOf(rest, Math.min(leftInFile, PIECE_BYTES_MAX));
+      const end = isHeader
+        ? TAR_BLOCK_BYTES
+        : findChunkBoundary(rest, Math.min(leftInFile, PIECE_BYTES_MAX));
       const piece = rest.subarray(0, end);
       leftInFile = isHeader ? bytesAfter(piece) : leftInFile - piece.length;
       rest = rest.subarray(end);
@@ -58,7 +60,7 @@ function bytesAfter(header: Buffer): number {
   return Math.ceil(size / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
 }
 
-function cutOf(bytes: Buffer, bytesMax: number): number {
+function findChunkBoundary(bytes: Buffer, bytesMax: number): number {
   const end = Math.min(bytes.length, bytesMax);
   let hash = 0;
   for (let at = PIECE_BYTES_MIN; at < end; at++) {

@@ -122,7 +122,9 @@ export class ProjectMerger {
     for (const [index, { path = [], env_file, project_directory }] of entries.entries()) {
       const place = locate(list, [index]);
       checkDepth(parents.length, place);
-      const files = path.map((file) => resolvePath(local(file, place), this.#originOf(sources)));
+      const files = path.map((file) =>
+        resolvePath(requireLocalPath(file, place), this.#originOf(sources)),
+      );
       const directory = project_directory ?? dirname(files[0] ?? sources.directory);
       const envFiles: string[] = [];
       for (const file of env_file ?? (await findDotEnv(directory, this.#reading)))
@@ -189,7 +191,9 @@ export class ProjectMerger {
       file?: string;
     };
     const others =
-      file === undefined ? bases : await this.#readBases(local(file, place), scope, place);
+      file === undefined
+        ? bases
+        : await this.#readBases(requireLocalPath(file, place), scope, place);
     const base = await this.#extend(baseName, others, scope, [...chain, link]);
     if (base === undefined) {
       const message = `${at.path} names "${baseName}", which is no service in ${others.file}.${suggest(baseName, others.services.keys())}`;
@@ -231,7 +235,7 @@ function entriesOf(root: Node | undefined, key: string): ReadonlyMap<string, Nod
   return section?.kind === "mapping" ? section.entries : new Map();
 }
 
-function local(file: string, place: Place): string {
+function requireLocalPath(file: string, place: Place): string {
   if (isRemote(file))
     throw new ComposeError(
       "not-found",

@@ -34,7 +34,7 @@ export async function completeService(
     image,
     build:
       build &&
-      defined({
+      omitUndefined({
         ...build,
         ...(hasDockerfile ? {} : { dockerfile: "Dockerfile" }),
         args: namedOf(args),
@@ -44,14 +44,14 @@ export async function completeService(
       ...impliedDependencies(written),
       ...Object.entries(written.depends_on ?? {}),
     ]),
-    deploy: deploy && defined({ ...deploy, replicas: deploy.replicas ?? scale }),
+    deploy: deploy && omitUndefined({ ...deploy, replicas: deploy.replicas ?? scale }),
     environment: namedOf(await readEnvironment(written, node, sources, reading)),
     labels: namedOf(await readLabels(written, node, reading)),
     networks: written.networks ?? (joinsDefault ? { default: null } : undefined),
-    pre_start: pre_start?.map((hook) => defined({ image, ...hook })),
+    pre_start: pre_start?.map((hook) => omitUndefined({ image, ...hook })),
     scale,
   };
-  return defined(service) as Service;
+  return omitUndefined(service) as Service;
 }
 
 /** Lists implicit dependencies: services that this one links to or shares something with. For duplicates, the last entry wins. */
@@ -133,6 +133,6 @@ export function namedOf<T>(entries: readonly (readonly [string, T])[]): Named<T>
 }
 
 /** Removes the keys whose value is undefined. */
-export function defined(fields: object): object {
+export function omitUndefined(fields: object): object {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

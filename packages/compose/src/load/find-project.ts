@@ -28,11 +28,11 @@ export interface ProjectOutline extends Readonly<
  */
 export async function findProject(options: LoadOptions): Promise<ProjectOutline | undefined> {
   const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
-  const combiner = new ProjectMerger(reading);
+  const merger = new ProjectMerger(reading);
   const sources = await findSources(options, reading, "optional");
   const { files, env } = sources;
   if (files.length === 0 && !options.name && !env.get("COMPOSE_PROJECT_NAME")) return undefined;
-  const name = await projectName(options, sources, combiner, reading);
+  const name = await projectName(options, sources, merger, reading);
   const lookup = (variable: string): string | undefined =>
     variable === "COMPOSE_PROJECT_NAME" ? name : env.get(variable);
   const ownName = (key: string, entry: Node): string | undefined => {
@@ -48,7 +48,7 @@ export async function findProject(options: LoadOptions): Promise<ProjectOutline 
     }
   };
   const documents: Node[] = [];
-  for (const file of files) documents.push(...(await combiner.parse(file)));
+  for (const file of files) documents.push(...(await merger.parse(file)));
   const keysOf = (section: Section): Map<string, string | undefined> => {
     const keys = new Map<string, string | undefined>();
     for (const entries of documents.map((document) => childOf(document, section)))

@@ -12,7 +12,7 @@ import { beganWithPwd, childOf, locate, type Node, wasRelative } from "../tree.t
 import { substitute } from "../variables/substitute.ts";
 import { checkModel, SECTIONS, resourceReferencesOf } from "./check.ts";
 import { ProjectMerger } from "./combine.ts";
-import { completeService, defined, namedOf, type ParsedService } from "./complete-service.ts";
+import { completeService, omitUndefined, namedOf, type ParsedService } from "./complete-service.ts";
 import { findSources, nonEmpty, type ProjectInputs } from "./find-files.ts";
 
 /** A project as parsed, before derived values are added. */
@@ -27,11 +27,11 @@ interface ParsedProject extends Omit<ComposeModel, "name" | "services"> {
  */
 export async function loadProject(options: LoadOptions): Promise<Project> {
   const reading = new LoadContext(options.fileSystem ?? nodeFileSystem);
-  const combiner = new ProjectMerger(reading);
+  const merger = new ProjectMerger(reading);
   const sources = await findSources(options, reading);
-  const name = await projectName(options, sources, combiner, reading);
+  const name = await projectName(options, sources, merger, reading);
   const env = new Map([...sources.env, ["COMPOSE_PROJECT_NAME", name]]);
-  const root = await combiner.combine({ ...sources, env });
+  const root = await merger.combine({ ...sources, env });
   if (root?.kind !== "mapping" || [...root.entries.keys()].every((key) => key === "version"))
     throw new ComposeError(
       "invalid",
@@ -69,7 +69,7 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
     model: used,
     directory: sources.directory,
     files: reading.files,
-    env: Object.fromEntries([...combiner.includedVariables, ...env]),
+    env: Object.fromEntries([...merger.includedVariables, ...env]),
     overrides: sources.stored.overrides,
     notices: reading.notices,
     locate: (path) => locate(root, path),
@@ -82,10 +82,10 @@ export async function loadProject(options: LoadOptions): Promise<Project> {
 export async function projectName(
   options: LoadOptions,
   sources: ProjectInputs,
-  combiner: ProjectMerger,
+  merger: ProjectMerger,
   reading: LoadContext,
 ): Promise<string> {
-  return givenName(options, sources) ?? (await deriveName(sources, combiner, reading));
+  return givenName(options, sources) ?? (await deriveName(sources, merger, reading));
 }
 
 function givenName(options: LoadOptions, { env }: ProjectInputs): string | undefined {
@@ -100,12 +100,12 @@ function givenName(options: LoadOptions, { env }: ProjectInputs): string | undef
 /** The last `name` in the files, or that of the folder. It is needed first, because it is a variable too. */
 async function deriveName(
   { files, directory, env }: ProjectInputs,
-  combiner: ProjectMerger,
+  merger: ProjectMerger,
   reading: LoadContext,
 ): Promise<string> {
   const nodes: (Node | undefined)[] = [];
   for (const file of files)
-    for (const document of await combiner.parse(file)) nodes.push(childOf(document, "name"));
+    for (const document of await merger.parse(file)) nodes.push(childOf(document, "name"));
   const node = nodes.findLast((each) => each?.kind === "string" && each.text !== "");
   const text =
     node?.kind === "string"
@@ -158,5 +158,10 @@ function withUsedEntries(model: ComposeModel): ComposeModel {
     return [section, namedOf(section === "models" ? entries : named)] as const;
   });
   const { name, services, ...rest } = model;
-  return defined({ name, services, ...rest, ...Object.fromEntries(sections) }) as ComposeModel;
+  return omitUndefined({
+    name,
+    services,
+    ...rest,
+    ...Object.fromEntries(sections),
+  }) as ComposeModel;
 }

@@ -1,5 +1,5 @@
 import { strings } from "./lists.ts";
-import { invalid, nullable, replaced, type Shape } from "./shape.ts";
+import { invalid, nullable, replaceOnMerge, type Shape } from "./shape.ts";
 
 /** One part of a word: an escape, a text in quotes, `$(…)` or backticks, or another character that has no meaning. */
 const PART =
@@ -58,4 +58,4 @@ const words: Shape<string[]> = {
 };
 
 /** A list of words, or a string that is split into them. */
-export const command: Shape = replaced(nullable(words, null));
+export const command: Shape = replaceOnMerge(nullable(words, null));

@@ -4,7 +4,7 @@ import {
   expandChild,
   expected,
   invalid,
-  later,
+  laterUnlessNull,
   refined,
   type Shape,
   withShortForm,
@@ -29,7 +29,7 @@ export function list<T>(item: Shape<T>, keyOf?: KeyOf): Shape<T[]> {
       );
     },
     merge(base, over) {
-      if (base.kind !== "list" || over.kind !== "list") return later(base, over);
+      if (base.kind !== "list" || over.kind !== "list") return laterUnlessNull(base, over);
       const known = new Set(base.items.map(contentOf));
       return listOf(
         distinct([...base.items, ...over.items.filter((each) => !known.has(contentOf(each)))]),

@@ -8,11 +8,11 @@ import {
   expandChild,
   expected,
   invalid,
-  later,
+  laterUnlessNull,
   merge,
   nullable,
   type FileContext,
-  replaced,
+  replaceOnMerge,
   type Shape,
   withShortForm,
 } from "./shape.ts";
@@ -30,7 +30,7 @@ function keyByKey(shapeOf: (key: string) => Shape | undefined): Pick<Shape, "exp
         ? mapValues(node, (child, key) => expandChild(shapeOf(key), child, origin, key))
         : node,
     merge(base, over) {
-      if (base.kind !== "mapping" || over.kind !== "mapping") return later(base, over);
+      if (base.kind !== "mapping" || over.kind !== "mapping") return laterUnlessNull(base, over);
       const entries = new Map(base.entries);
       for (const [key, child] of over.entries)
         entries.set(key, merge(shapeOf(key), entries.get(key), child));
@@ -155,7 +155,7 @@ export function pairs<T>(
   value: Shape<T>,
   bare: (name: string, item: Node, origin: FileContext) => string | null = () => null,
 ): Shape<Fields<T>> {
-  return withShortForm(mapOf(replaced(value)), (node, origin) => {
+  return withShortForm(mapOf(replaceOnMerge(value)), (node, origin) => {
     if (node.kind !== "list") return undefined;
     const entries = node.items.map((item, index): [string, Node] => {
       const at = childContext(origin, index);

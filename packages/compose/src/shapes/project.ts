@@ -8,7 +8,7 @@ import {
   invalid,
   keepEmpty,
   keepEmptyInModel,
-  later,
+  laterUnlessNull,
   merge,
   refined,
   type Shape,
@@ -56,7 +56,7 @@ const pool = struct({
 const pools: Shape = {
   ...list(pool),
   merge(base, over) {
-    if (base.kind !== "list" || over.kind !== "list") return later(base, over);
+    if (base.kind !== "list" || over.kind !== "list") return laterUnlessNull(base, over);
     const before = new Map(base.items.map((item) => [textOf(item, "subnet"), item]));
     return listOf(
       over.items.map((item) => merge(pool, before.get(textOf(item, "subnet")), item)),

@@ -14,7 +14,7 @@ import {
   merge,
   nullable,
   refined,
-  replaced,
+  replaceOnMerge,
   type Shape,
   withShortForm,
 } from "./shape.ts";
@@ -59,7 +59,7 @@ const envFile = withShortForm(
 );
 
 const healthcheck = struct({
-  test: withShortForm(replaced(strings), (node) =>
+  test: withShortForm(replaceOnMerge(strings), (node) =>
     node.kind === "string"
       ? listOf([scalarOf("CMD-SHELL", node.place), node], node.place)
       : undefined,

@@ -42,11 +42,11 @@ export function expand(shape: Shape | undefined, node: Node, origin: FileContext
 /** Runs the step `merge`. The tags of `over` stay in the result, because they also apply to the values that `base` is later merged over. */
 export function merge(shape: Shape | undefined, base: Node | undefined, over: Node): Node {
   if (base === undefined || base.tag === "reset" || over.tag !== undefined) return over;
-  return shape?.merge?.(base, over) ?? later(base, over);
+  return shape?.merge?.(base, over) ?? laterUnlessNull(base, over);
 }
 
 /** The later value, unless it is null. */
-export function later(base: Node, over: Node): Node {
+export function laterUnlessNull(base: Node, over: Node): Node {
   return over.kind === "null" ? untagged(base) : over;
 }
 
@@ -101,7 +101,7 @@ export function keepEmptyInModel(shape: Shape<string>): Shape<string> {
 }
 
 /** A later value replaces an earlier one, also if it is a list or null. */
-export function replaced<T>(shape: Shape<T>): Shape<T> {
+export function replaceOnMerge<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, merge: (_base, over) => over };
 }
 

@@ -1,7 +1,7 @@
 import type { Diagnostics } from "./diagnostics.ts";
 
 /** Returns the value if it is one of `words`, and refuses any other. */
-export function choice<const Word extends string>(
+export function requireOneOf<const Word extends string>(
   value: string | undefined,
   words: readonly Word[],
   report: Diagnostics,

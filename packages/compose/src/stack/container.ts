@@ -7,7 +7,7 @@ import { translateStorage } from "./mounts.ts";
 import { nanoseconds } from "./scheduling.ts";
 import { translateSecurity } from "./security.ts";
 import { relabelLabelsOf } from "./selinux.ts";
-import { literal, sortedEntries, STACK_LABEL } from "./text.ts";
+import { escapeTemplate, sortedEntries, STACK_LABEL } from "./text.ts";
 
 /** The container or process of a service. */
 export async function translateContainer(context: ServiceContext): Promise<ContainerSpecJson> {
@@ -21,7 +21,7 @@ export async function translateContainer(context: ServiceContext): Promise<Conta
     // An empty list would keep the entry point of the image.
     Command: entrypoint?.length === 0 && !isProcess ? [""] : (entrypoint ?? undefined),
     Args: command ?? undefined,
-    Hostname: service.hostname && literal(service.hostname),
+    Hostname: service.hostname && escapeTemplate(service.hostname),
     Env: variablesOf(context),
     User: service.user,
     Groups: service.group_add,
@@ -57,7 +57,7 @@ export function variablesOf(context: ServiceContext, more?: Named<string | null>
   // An item such as `- ${EXTRA}` has an empty name if the variable is empty.
   if (nameless !== undefined) report.at("environment").notice("an item without a name is left out");
   return sortedEntries(all).map(([name, value]) =>
-    value === null ? name : `${name}=${literal(value)}`,
+    value === null ? name : `${name}=${escapeTemplate(value)}`,
   );
 }
 

@@ -37,7 +37,7 @@ export class Diagnostics {
   }
 
   /** Returns the notices of the whole project. @throws ComposeError `unsupported`, with a line for each refusal. */
-  close(): Notice[] {
+  finish(): Notice[] {
     const [first, ...others] = inOrder(this.#findings.refusals);
     if (first === undefined) return inOrder(this.#findings.notices);
     const lines = [first.message, ...others.map((other) => formatNotice(other))];

@@ -89,7 +89,7 @@ export class StackFiles {
     const { template_driver: driver, labels } = object;
     if (driver !== undefined && driver !== "golang")
       report.at("template_driver").refuse("write `golang`");
-    const content = await this.#contentOf(kind, object, report);
+    const content = await this.#loadContent(kind, object, report);
     if (content.length >= FILE_BYTES_END[kind])
       report.refuse(
         `a ${kind} must be smaller than ${FILE_BYTES_END[kind] / 1024} KiB. ${LARGE_FILE_ADVICE[kind]}`,
@@ -107,7 +107,7 @@ export class StackFiles {
     return Name;
   }
 
-  async #contentOf(
+  async #loadContent(
     kind: FileKind,
     { file, environment, content = "" }: FileObject,
     report: Diagnostics,

@@ -1,7 +1,7 @@
 import type { StackServiceJson } from "@waggle/client";
 import type { Diagnostics } from "./diagnostics.ts";
 
-interface Translated {
+interface TranslatedService {
   readonly name: string;
   readonly spec: StackServiceJson;
   readonly report: Diagnostics;
@@ -9,7 +9,7 @@ interface Translated {
 
 /** Warns when the ingress network connects two services that the file's networks isolate from each other. */
 export function noticeSharedIngress(
-  services: readonly Translated[],
+  services: readonly TranslatedService[],
   isNew: (name: string) => boolean,
 ): void {
   const members = services.filter(({ spec }) => isInIngress(spec));

@@ -24,7 +24,7 @@ export type KeyRules = Readonly<Record<string, KeyRule>>;
 
 type Rows<T> = Readonly<Record<Exclude<keyof T, `x-${string}`>, KeyRule>>;
 
-const done = (text: string): KeyRule => ({ result: "done", text });
+const supported = (text: string): KeyRule => ({ result: "done", text });
 const notice = (text: string, ...unless: unknown[]): KeyRule => ({
   result: "notice",
   text,
@@ -36,14 +36,14 @@ const refused = (text: string, ...unless: unknown[]): KeyRule => ({
   unless,
 });
 
-const SAME = done("as in Compose");
-const CONTAINERS = { ...done("as in Compose; not for processes"), isOnlyForContainers: true };
-const SWARM = done("as in Docker Swarm");
-const LIMIT = done("a limit or reservation; `deploy.resources` wins");
-const ALIAS = done("a further name of the service");
-const READ = done("applied when the project is read");
+const SAME = supported("as in Compose");
+const CONTAINERS = { ...supported("as in Compose; not for processes"), isOnlyForContainers: true };
+const SWARM = supported("as in Docker Swarm");
+const LIMIT = supported("a limit or reservation; `deploy.resources` wins");
+const ALIAS = supported("a further name of the service");
+const READ = supported("applied when the project is read");
 const TUNING = notice("tasks have only limits of processors, memory and processes");
-const LOCAL = done("ignored: only Compose on your machine uses it");
+const LOCAL = supported("ignored: only Compose on your machine uses it");
 const ENGINE = notice("the node's Engine decides");
 const ROUTE = notice("the swarm chooses a task's interfaces and routes");
 const WINDOWS = refused("remove it: only Windows has it", "default");
@@ -52,7 +52,7 @@ const GPU = refused("reserve `deploy.resources.reservations.generic_resources`, 
 const HOOK = refused("use `pre_start`, or run the command in the image's entry point");
 const MODELS = refused("run it as a service with an image");
 
-const BUILDX = done("as in Compose; needs an Engine and `docker buildx` on your machine");
+const BUILDX = supported("as in Compose; needs an Engine and `docker buildx` on your machine");
 const ATTESTATION = notice("the swarm stores no attestations", "false");
 const MOUNT_OPTION = notice("write it in the Dockerfile's `RUN --mount`");
 
@@ -79,7 +79,7 @@ const BUILD: Rows<Build> = {
   network: SAME,
   no_cache: SAME,
   no_cache_filter: BUILDX,
-  platforms: done("one of them that the nodes have is built"),
+  platforms: supported("one of them that the nodes have is built"),
   privileged: BUILDX,
   provenance: ATTESTATION,
   pull: SAME,
@@ -133,17 +133,17 @@ const PORT: Rows<Port> = {
   protocol: SAME,
   published: SAME,
   mode: SWARM,
-  host_ip: done("opens only on that address, on the nodes of the tasks; not for processes"),
+  host_ip: supported("opens only on that address, on the nodes of the tasks; not for processes"),
   app_protocol: LOCAL,
 };
 
 const BIND: Rows<BindOptions> = {
   propagation: SAME,
   recursive: SAME,
-  create_host_path: done(
+  create_host_path: supported(
     "as in Compose, [if no node has files there](../VOLUMES.md#missing-paths)",
   ),
-  selinux: done("relative paths and volumes always count as `z`"),
+  selinux: supported("relative paths and volumes always count as `z`"),
 };
 
 const MOUNT: Rows<Mount> = {
@@ -172,7 +172,10 @@ const SERVICE: Rows<Service> = {
   annotations: notice("use `labels`"),
   attach: LOCAL,
   blkio_config: TUNING,
-  build: { ...done("an image in the swarm's store; with `image: process`, a bundle"), keys: BUILD },
+  build: {
+    ...supported("an image in the swarm's store; with `image: process`, a bundle"),
+    keys: BUILD,
+  },
   cap_add: SAME,
   cap_drop: SAME,
   cgroup: refused("remove it, or mount the node's `/sys/fs/cgroup`", "private"),
@@ -190,7 +193,7 @@ const SERVICE: Rows<Service> = {
   cpus: LIMIT,
   cpuset: TUNING,
   credential_spec: WINDOWS,
-  depends_on: done("the order of a deployment"),
+  depends_on: supported("the order of a deployment"),
   deploy: { ...SWARM, keys: DEPLOY },
   develop: LOCAL,
   device_cgroup_rules: refused("use `devices` or `privileged`"),
@@ -201,12 +204,12 @@ const SERVICE: Rows<Service> = {
   domainname: notice("write the whole name in `hostname`"),
   entrypoint: SAME,
   environment: SAME,
-  expose: done("declares the ports of a process; containers need none"),
+  expose: supported("declares the ports of a process; containers need none"),
   external_links: notice("share an external network with that service, and give it an alias there"),
   extra_hosts: SAME,
   gpus: GPU,
   group_add: SAME,
-  healthcheck: done("as in Compose; a task that turns unhealthy is replaced; jobs have none"),
+  healthcheck: supported("as in Compose; a task that turns unhealthy is replaced; jobs have none"),
   hostname: SAME,
   image: SAME,
   init: SAME,
@@ -222,35 +225,35 @@ const SERVICE: Rows<Service> = {
   mem_swappiness: TUNING,
   memswap_limit: TUNING,
   models: MODELS,
-  network_mode: done("`host`, `bridge` or `none`; others are refused"),
+  network_mode: supported("`host`, `bridge` or `none`; others are refused"),
   networks: { ...SAME, each: ATTACHMENT },
   oom_kill_disable: notice("use `oom_score_adj`"),
   oom_score_adj: SAME,
-  pid: done("`host`; others are refused"),
+  pid: supported("`host`; others are refused"),
   pids_limit: LIMIT,
-  platform: done("only nodes of that platform run the service"),
+  platform: supported("only nodes of that platform run the service"),
   ports: {
-    ...done("open on all nodes, unless all networks of the service are internal"),
+    ...supported("open on all nodes, unless all networks of the service are internal"),
     keys: PORT,
   },
   post_start: HOOK,
-  pre_start: { ...done("jobs that run before the service gets new tasks"), keys: STEP },
+  pre_start: { ...supported("jobs that run before the service gets new tasks"), keys: STEP },
   pre_stop: refused("handle `stop_signal` in the image's entry point"),
   privileged: CONTAINERS,
   profiles: READ,
   provider: MODELS,
-  pull_policy: done(
+  pull_policy: supported(
     "`missing` and `never` keep the image that the service runs, or that a node has. `never` pulls nothing",
   ),
   read_only: CONTAINERS,
-  restart: done("the restart policy; `deploy.restart_policy` wins"),
+  restart: supported("the restart policy; `deploy.restart_policy` wins"),
   runtime: refused("make it the default runtime of the nodes' Engines, and remove it", "runc"),
-  scale: done("the number of replicas"),
+  scale: supported("the number of replicas"),
   secrets: SAME,
-  security_opt: done(
+  security_opt: supported(
     "`no-new-privileges`, `seccomp`, `label` and `apparmor=unconfined`; others are refused",
   ),
-  shm_size: done("a tmpfs at `/dev/shm`"),
+  shm_size: supported("a tmpfs at `/dev/shm`"),
   stdin_open: CONTAINERS,
   stop_grace_period: SAME,
   stop_signal: SAME,
@@ -263,14 +266,14 @@ const SERVICE: Rows<Service> = {
   user: SAME,
   userns_mode: ENGINE,
   uts: refused('write `hostname: "{{.Node.Hostname}}"`'),
-  volumes: { ...done("see [Mounts](#mounts)"), keys: MOUNT },
-  volumes_from: done("the `volumes` of that service; anonymous ones are refused"),
+  volumes: { ...supported("see [Mounts](#mounts)"), keys: MOUNT },
+  volumes_from: supported("the `volumes` of that service; anonymous ones are refused"),
   working_dir: SAME,
 };
 
 const POOL: Rows<AddressPool> = {
   subnet: SAME,
-  gateway: done("stays free; the gateway of a task is the address of its node"),
+  gateway: supported("stays free; the gateway of a task is the address of its node"),
   ip_range: SAME,
   aux_addresses: refused("keep addresses free with `ip_range`"),
 };
@@ -290,11 +293,11 @@ const NETWORK: Rows<Network> = {
     "bridge",
     "overlay",
   ),
-  driver_opts: done("`encrypted` and the MTU; others get a notice"),
+  driver_opts: supported("`encrypted` and the MTU; others get a notice"),
   ipam: { ...SAME, keys: IPAM },
   internal: SAME,
   attachable: SAME,
-  enable_ipv4: done("only `true`"),
+  enable_ipv4: supported("only `true`"),
   enable_ipv6: SAME,
 };
 
@@ -314,10 +317,10 @@ const FILE: Rows<FileObject> = {
 
 /** The keys of a project. */
 export const KEYS: Rows<ComposeModel> = {
-  name: done("the name of the stack"),
+  name: supported("the name of the stack"),
   services: { ...SAME, each: SERVICE },
-  networks: { ...done("overlay networks"), each: NETWORK },
-  volumes: { ...done("see [Mounts](#mounts)"), each: VOLUME },
+  networks: { ...supported("overlay networks"), each: NETWORK },
+  volumes: { ...supported("see [Mounts](#mounts)"), each: VOLUME },
   secrets: { ...SAME, each: FILE },
   configs: { ...SAME, each: FILE },
   models: MODELS,

@@ -10,7 +10,7 @@ import { innerMounts } from "./folders/volume-mounts.ts";
 import { builtFolder } from "./images.ts";
 import { projectMount } from "./project-paths.ts";
 import type { Diagnostics } from "./diagnostics.ts";
-import { literal, literals, STACK_LABEL } from "./text.ts";
+import { escapeTemplate, escapeTemplateValues, STACK_LABEL } from "./text.ts";
 import { checkVolumesFrom } from "./volumes-from.ts";
 
 /** The files that a task sees. */
@@ -33,7 +33,7 @@ export async function translateStorage(context: ServiceContext): Promise<TaskSto
   checkVolumesFrom(context);
   const items: (MountJson | FileUse | undefined)[] = [];
   for (const [index, mount] of (service.volumes ?? []).entries())
-    items.push(await mountOf(context, mount, report.at("volumes", index)));
+    items.push(await translateMount(context, mount, report.at("volumes", index)));
   for (const [index, text] of (service.tmpfs ?? []).entries())
     items.push(tmpfsOf(context, text, report.at("tmpfs", index)));
   for (const kind of ["secret", "config"] as const) {
@@ -76,7 +76,7 @@ function shieldsDependencies(
     ({ type, target = "" }) =>
       type === "bind" &&
       pathWithin(target, Target) !== undefined &&
-      !mounts.some((other) => other.Target === literal(target)),
+      !mounts.some((other) => other.Target === escapeTemplate(target)),
   );
 }
 
@@ -97,13 +97,13 @@ export function dirIn(bundle: string | undefined, dir: string): string {
   return bundle !== undefined && dir.startsWith("/") ? "" : dir;
 }
 
-async function mountOf(
+async function translateMount(
   context: ServiceContext,
   mount: Mount,
   report: Diagnostics,
 ): Promise<MountJson | FileUse | undefined> {
   const { type, source = "", target = "", read_only: ReadOnly } = mount;
-  const common = { Target: literal(target), ReadOnly };
+  const common = { Target: escapeTemplate(target), ReadOnly };
   if (isProjectPath(context.project, mount, report.path))
     return projectMount(context, mount, report);
   switch (type) {
@@ -124,7 +124,7 @@ async function mountOf(
     }
     case "image":
       if (context.isProcess) report.refuse(NOT_FOR_PROCESSES);
-      return { ...common, Type: type, Source: literal(source) };
+      return { ...common, Type: type, Source: escapeTemplate(source) };
     case "cluster":
     case "npipe":
       report.refuse(`mounts of type ${type} are not supported. Use a named volume or a bind mount`);
@@ -146,20 +146,28 @@ function volumeOf(
   if (volume === undefined) {
     return {
       Type: "volume",
-      VolumeOptions: mount.volume && { NoCopy, Subpath, Labels: literals(labels ?? {}) },
+      VolumeOptions: mount.volume && {
+        NoCopy,
+        Subpath,
+        Labels: escapeTemplateValues(labels ?? {}),
+      },
     };
   }
   const { name, external: isExternal, driver, driver_opts: options } = volume;
   const own = {
-    Labels: literals({ ...volume.labels, ...labels, [STACK_LABEL]: project.model.name }),
+    Labels: escapeTemplateValues({
+      ...volume.labels,
+      ...labels,
+      [STACK_LABEL]: project.model.name,
+    }),
     DriverConfig:
       (driver ?? options) === undefined
         ? undefined
-        : { Name: driver, Options: literals(options ?? {}) },
+        : { Name: driver, Options: escapeTemplateValues(options ?? {}) },
   };
   return {
     Type: "volume",
-    Source: literal(name),
+    Source: escapeTemplate(name),
     VolumeOptions: {
       NoCopy,
       Subpath,
@@ -179,7 +187,7 @@ function bindOf({ source = "", bind = {} }: Mount, report: Diagnostics): MountJs
   };
   return {
     Type: "bind",
-    Source: literal(source),
+    Source: escapeTemplate(source),
     BindOptions: Object.keys(options).length === 0 ? undefined : options,
   };
 }
@@ -208,5 +216,5 @@ function tmpfsOf({ isProcess }: ServiceContext, text: string, report: Diagnostic
     report.refuse(
       "the tmpfs of a process has only `ro`, `size` and `mode`. Remove the other options",
     );
-  return { Type: "tmpfs", Target: literal(target), ReadOnly, TmpfsOptions: tmpfs };
+  return { Type: "tmpfs", Target: escapeTemplate(target), ReadOnly, TmpfsOptions: tmpfs };
 }

@@ -1,6 +1,6 @@
 import type { EndpointSpecJson, PortJson } from "@waggle/client";
 import type { Port } from "../model/service.ts";
-import { choice } from "./choice.ts";
+import { requireOneOf } from "./choice.ts";
 import type { ServiceContext } from "./context.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 
@@ -8,7 +8,7 @@ import type { Diagnostics } from "./diagnostics.ts";
 export function endpointOf(context: ServiceContext): EndpointSpecJson {
   const { service, report } = context;
   const { ports = [], deploy } = service;
-  const Mode = choice(
+  const Mode = requireOneOf(
     deploy?.endpoint_mode,
     ["vip", "dnsrr"],
     report.at("deploy", "endpoint_mode"),
@@ -52,8 +52,9 @@ function hasOnlyInternalNetworks({ project: { model }, service }: ServiceContext
 function portOf({ service, isProcess }: ServiceContext, port: Port, report: Diagnostics): PortJson {
   const { name: Name, target: TargetPort, published = "0", host_ip: HostIP } = port;
   const Protocol =
-    choice(port.protocol?.toLowerCase(), ["tcp", "udp", "sctp"], report.at("protocol")) ?? "tcp";
-  const mode = choice(port.mode, ["ingress", "host"], report.at("mode"));
+    requireOneOf(port.protocol?.toLowerCase(), ["tcp", "udp", "sctp"], report.at("protocol")) ??
+    "tcp";
+  const mode = requireOneOf(port.mode, ["ingress", "host"], report.at("mode"));
   const [, first = "", last] = /^(\d+)(-\d+)?$/.exec(published) ?? [];
   if (first === "" || Number(first) > 65_535)
     report.refuse(`${published} is not a port. Write a number up to 65535`);

@@ -11,7 +11,7 @@ import { FOLDERS_LABEL } from "./folders/history.ts";
 import { isInside, nameOfPath, pathWithin, displayPath, tryStat } from "./folders/paths.ts";
 import { folderVolumeMount } from "./folders/volume-mounts.ts";
 import type { Diagnostics } from "./diagnostics.ts";
-import { literal } from "./text.ts";
+import { escapeTemplate } from "./text.ts";
 
 /** Translates a relative bind mount. `undefined`: it becomes nothing. */
 export async function projectMount(
@@ -22,18 +22,18 @@ export async function projectMount(
   const { project, folders } = context;
   const { source = "" } = mount;
   const shown = displayPath(project, source);
-  const place = folders.placeOf(source);
+  const storage = folders.storageOf(source);
   const stats = await tryStat(source);
-  const isNeeded = place.kind === "files" || mount.bind?.create_host_path === false;
+  const isNeeded = storage.kind === "files" || mount.bind?.create_host_path === false;
   if (stats === undefined && isNeeded) {
     report.refuse(
-      place.kind === "files" && place.reason === "earlier"
+      storage.kind === "files" && storage.reason === "earlier"
         ? `${shown} does not exist, but the stack has its files. Create it, or write ${choiceText(project, shown, "volume")}`
         : `${shown} does not exist. Create it, or correct the path`,
     );
     return undefined;
   }
-  if (place.kind === "volume") return folderVolumeMount(context, mount, place, report);
+  if (storage.kind === "volume") return folderVolumeMount(context, mount, storage, report);
   if (stats?.isDirectory() === true) return folderMount(context, mount, shown, report);
   if (folders.choiceOf(source) === "empty")
     report.refuse(`${shown} is no folder, so it cannot start empty. Write \`volume\``);
@@ -53,7 +53,7 @@ export async function buildFolderLabels({
 }: ServiceContext): Promise<Record<string, string>> {
   const sent = new Set<string>();
   for (const { path } of folders.uses.filter((use) => use.key === key)) {
-    if (folders.placeOf(path).kind === "files" && (await tryStat(path))?.isDirectory() === true)
+    if (folders.storageOf(path).kind === "files" && (await tryStat(path))?.isDirectory() === true)
       sent.add(displayPath(project, path));
   }
   return sent.size === 0 ? {} : { [FOLDERS_LABEL]: JSON.stringify([...sent].sort()) };
@@ -84,13 +84,14 @@ async function folderMount(
     .filter(({ path, file }) => file === undefined && isInside(source, path))
     .map(({ path }) => relative(source, path));
   for (const other of inner) {
-    const way = pathWithin(target, other.target ?? "") ?? "";
-    if (volumes.includes(way) || (await tryStat(join(source, way))) !== undefined) continue;
+    const relativePath = pathWithin(target, other.target ?? "") ?? "";
+    if (volumes.includes(relativePath) || (await tryStat(join(source, relativePath))) !== undefined)
+      continue;
     // The Engine cannot create a mount point in a read-only bundle.
-    if (await isFolderMount(context, other)) volumes.push(way);
+    if (await isFolderMount(context, other)) volumes.push(relativePath);
     else
       report.refuse(
-        `${shown} becomes read-only, so ${other.target} cannot be mounted inside of it. Create ${join(source, way)}`,
+        `${shown} becomes read-only, so ${other.target} cannot be mounted inside of it. Create ${join(source, relativePath)}`,
       );
   }
   const isWorkingFolder = isProcess && pathWithin(target, service.working_dir ?? "") !== undefined;
@@ -100,7 +101,7 @@ async function folderMount(
     );
   const mounted = { volumes, keepsOwners: !isProcess };
   const Source = sources.add({ kind: "folder", name, path: source, mounted });
-  return { Type: "bundle", Source, Target: literal(target), ReadOnly: true };
+  return { Type: "bundle", Source, Target: escapeTemplate(target), ReadOnly: true };
 }
 
 /** Whether the mount is known to be a folder. A host path, or a subpath of a volume, may be a file. */

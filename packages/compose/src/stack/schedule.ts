@@ -3,7 +3,7 @@ import { Cron } from "croner";
 import type { Service } from "../model/service.ts";
 import { suggest } from "../shapes/suggest.ts";
 import { parseDuration } from "../units.ts";
-import { choice } from "./choice.ts";
+import { requireOneOf } from "./choice.ts";
 import type { ServiceContext } from "./context.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 
@@ -18,8 +18,8 @@ type Reader = (text: string, report: Diagnostics) => string | undefined;
 const READERS: Readonly<Record<string, Reader>> = {
   cron: readCron,
   timezone: readZone,
-  overlap: (text, report) => choice(text, ["skip", "replace"], report),
-  on_lost: (text, report) => choice(text, ["replace", "fail"], report),
+  overlap: (text, report) => requireOneOf(text, ["skip", "replace"], report),
+  on_lost: (text, report) => requireOneOf(text, ["replace", "fail"], report),
   timeout: (text, report) => readDuration(text, report, 1),
   deadline: (text, report) => readDuration(text, report, 10),
 };

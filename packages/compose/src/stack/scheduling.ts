@@ -3,7 +3,7 @@ import type { ServiceModeJson, TaskSpecJson, UpdateConfigJson } from "@waggle/cl
 import type { Duration, Named } from "../model/common.ts";
 import type { Service } from "../model/service.ts";
 import { parseDuration } from "../units.ts";
-import { choice } from "./choice.ts";
+import { requireOneOf } from "./choice.ts";
 import type { ServiceContext } from "./context.ts";
 import { hasSchedule } from "./schedule.ts";
 
@@ -29,7 +29,7 @@ export function nanoseconds(time: Duration | undefined): number | undefined {
 export function modeOf({ service, report, jobs, key }: ServiceContext): ServiceModeJson {
   const { deploy, scale = 1 } = service;
   const modes = ["replicated", "global", "replicated-job", "global-job"] as const;
-  const mode = choice(deploy?.mode, modes, report.at("deploy", "mode")) ?? "replicated";
+  const mode = requireOneOf(deploy?.mode, modes, report.at("deploy", "mode")) ?? "replicated";
   const isJob = mode.endsWith("-job") || jobs.has(key) || hasSchedule(service);
   const count = deploy?.replicas ?? scale;
   if (!mode.startsWith("global"))
@@ -58,7 +58,7 @@ export function restartOf(
       : report.at("deploy", "restart_policy", "condition");
   const words = Object.keys(RESTARTS) as (keyof typeof RESTARTS)[];
   let Condition =
-    RESTARTS[choice(policy?.condition ?? word, words, at) ?? (isJob ? "no" : "always")];
+    RESTARTS[requireOneOf(policy?.condition ?? word, words, at) ?? (isJob ? "no" : "always")];
   if (isJob && Condition === "any") {
     at.notice("a job is restarted only if it fails");
     Condition = "on-failure";
@@ -72,7 +72,7 @@ export function restartOf(
 }
 
 /** Whether the service may be a one-time setup step, which is not restarted after it exits with 0. A service that looks like a server is restarted. */
-export function maySetUp(
+export function mayBeSetupStep(
   { service, servers, key }: ServiceContext,
   routeLabels: Named<string>,
 ): boolean {
@@ -155,7 +155,7 @@ export function rolloutOf(
     Parallelism: config.parallelism ?? 1,
     Delay: nanoseconds(config.delay),
     Monitor: nanoseconds(config.monitor),
-    FailureAction: choice(
+    FailureAction: requireOneOf(
       config.failure_action,
       actions,
       report.at("deploy", key, "failure_action"),

@@ -20,7 +20,12 @@ export async function translateSecurity(context: ServiceContext): Promise<Securi
   for (const [index, text] of (service.security_opt ?? []).entries())
     Privileges = {
       ...Privileges,
-      ...(await optionOf(context, text, Privileges, report.at("security_opt", index))),
+      ...(await translateSecurityOption(
+        context,
+        text,
+        Privileges,
+        report.at("security_opt", index),
+      )),
     };
   const Devices = service.devices?.map(({ source = "", target, permissions }, index) => {
     if (!source.startsWith("/"))
@@ -58,7 +63,7 @@ function capabilitiesOf(names: readonly string[] = []): string[] {
   ].sort();
 }
 
-async function optionOf(
+async function translateSecurityOption(
   context: ServiceContext,
   text: string,
   before: PrivilegesJson | undefined,
@@ -67,7 +72,7 @@ async function optionOf(
   const [, name, value = ""] = /^([^:=]*)(?:[:=](.*))?$/s.exec(text) ?? [];
   if (name === "no-new-privileges") return { NoNewPrivileges: !/^(?:false|0)$/i.test(value) };
   if (context.isProcess) report.refuse(NOT_FOR_PROCESSES);
-  if (name === "seccomp") return { Seccomp: await seccompOf(context, value, report) };
+  if (name === "seccomp") return { Seccomp: await readSeccompOption(context, value, report) };
   if (name === "apparmor" && value === "unconfined") return { AppArmor: { Mode: "disabled" } };
   if (name === "apparmor" && value === "docker-default") return {};
   if (name === "label" && value === "disable") return { SELinuxContext: { Disable: true } };
@@ -84,7 +89,7 @@ async function optionOf(
   return {};
 }
 
-async function seccompOf(
+async function readSeccompOption(
   { project }: ServiceContext,
   value: string,
   report: Diagnostics,

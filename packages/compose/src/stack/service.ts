@@ -16,7 +16,14 @@ import { endpointOf } from "./ports.ts";
 import { buildFolderLabels } from "./project-paths.ts";
 import { translateRoutes } from "./routes.ts";
 import { scheduleLabelsOf } from "./schedule.ts";
-import { maySetUp, modeOf, placementOf, resourcesOf, restartOf, rolloutOf } from "./scheduling.ts";
+import {
+  mayBeSetupStep,
+  modeOf,
+  placementOf,
+  resourcesOf,
+  restartOf,
+  rolloutOf,
+} from "./scheduling.ts";
 import { serviceName, sortedEntries, STACK_LABEL } from "./text.ts";
 
 const CONDITIONS = {
@@ -61,7 +68,7 @@ export async function translateService(context: ServiceContext): Promise<StackSe
           service.deploy?.update_config?.order === "start-first" && {
             "waggle.share-volumes": "true",
           }),
-        ...(!isJob && maySetUp(context, routeLabels) && { "waggle.may-complete": "true" }),
+        ...(!isJob && mayBeSetupStep(context, routeLabels) && { "waggle.may-complete": "true" }),
         ...pullLabelsOf(service),
         ...routeLabels,
         ...(await buildFolderLabels(context)),

@@ -44,14 +44,14 @@ export function standbyLabelsOf(
 ): Map<string, StandbyLabels> {
   const { model } = project;
   const scope = { project, folders, root };
-  const holders = [...volumeHolders(scope), ...folderHolders(scope), ...serviceHolders(scope)];
-  reportMistakes(model, holders, root);
+  const targets = [...volumeTargets(scope), ...folderTargets(scope), ...serviceTargets(scope)];
+  reportMistakes(model, targets, root);
   const labels = new Map<string, StandbyLabels>();
-  for (const holder of holders) {
-    const report = holder.report.at(KEY);
-    const wanted = KEY in holder.part ? readStandby(holder.part[KEY], report) : undefined;
+  for (const target of targets) {
+    const report = target.report.at(KEY);
+    const wanted = KEY in target.part ? readStandby(target.part[KEY], report) : undefined;
     if (wanted === undefined) continue;
-    const users = holder.users();
+    const users = target.users();
     const pinned = users.filter(({ obstacle }) => obstacle === undefined);
     if (pinned.length === 0)
       report.refuse(
@@ -69,23 +69,23 @@ export function standbyLabelsOf(
 /** Reports misplaced or misspelled keys. Compose ignores unknown keys that start with `x-`, so a mistake would leave the data without a copy. */
 function reportMistakes(
   model: ComposeModel,
-  holders: readonly StandbyTarget[],
+  targets: readonly StandbyTarget[],
   root: Diagnostics,
 ): void {
   // At the top level, the key may hold an anchor.
-  if (KEY in model && !holders.some(({ part }) => KEY in part))
+  if (KEY in model && !targets.some(({ part }) => KEY in part))
     root
       .at(KEY)
       .notice(
         "has no effect here. Write it in a volume, a service, a mount, or an entry of `x-folders`",
       );
-  for (const { part, report } of holders)
+  for (const { part, report } of targets)
     for (const key of Object.keys(part))
       if (key !== KEY && key.startsWith("x-") && suggest(key, [KEY]) !== "")
         report.at(key).notice(`has no effect. For a standby copy, write \`${KEY}\``);
 }
 
-function volumeHolders({ project: { model }, root }: Scope): StandbyTarget[] {
+function volumeTargets({ project: { model }, root }: Scope): StandbyTarget[] {
   return Object.entries(model.volumes ?? {}).map(([name, volume]) => ({
     part: volume,
     report: root.at("volumes", name),
@@ -93,20 +93,20 @@ function volumeHolders({ project: { model }, root }: Scope): StandbyTarget[] {
       Object.entries(model.services).flatMap(([key, { volumes = [] }]) =>
         volumes
           .filter(({ type, source }) => type === "volume" && source === name)
-          .map((mount) => volumeUser(model, key, mount)),
+          .map((mount) => volumeConsumer(model, key, mount)),
       ),
   }));
 }
 
-function folderHolders({ project, folders, root }: Scope): StandbyTarget[] {
+function folderTargets({ project, folders, root }: Scope): StandbyTarget[] {
   const volumeOf = (path: string): string | undefined => {
-    const place = folders.placeOf(path);
+    const place = folders.storageOf(path);
     return place.kind === "volume" ? place.volume.name : undefined;
   };
   const usersOf = (name: string | undefined): DataConsumer[] =>
     folders.uses
       .filter(({ path }) => name !== undefined && volumeOf(path) === name)
-      .map(({ key }) => serviceUser(project.model, key));
+      .map(({ key }) => serviceConsumer(project.model, key));
   return Object.entries<unknown>({ ...(project.model["x-folders"] as object | undefined) }).flatMap(
     ([text, part]) => {
       if (typeof part !== "object" || part === null) return [];
@@ -117,17 +117,17 @@ function folderHolders({ project, folders, root }: Scope): StandbyTarget[] {
 }
 
 /** Yields the mappings within services that may have `x-standby`. On the service itself, it covers all its volumes, including those of its image. */
-function* serviceHolders(scope: Scope): Generator<StandbyTarget> {
+function* serviceTargets(scope: Scope): Generator<StandbyTarget> {
   const { model } = scope.project;
   for (const [key, service] of Object.entries(model.services)) {
     const report = scope.root.at("services", key);
-    const users = (): DataConsumer[] => [serviceUser(model, key)];
+    const users = (): DataConsumer[] => [serviceConsumer(model, key)];
     yield { part: service, report, users };
     yield { part: service.deploy ?? {}, report: report.at("deploy"), users };
     for (const [index, mount] of (service.volumes ?? []).entries()) {
       if (isInherited(model, service, mount)) continue;
       const at = report.at("volumes", index);
-      const ofMount = (): DataConsumer[] => [mountUser(scope, key, mount, at)];
+      const ofMount = (): DataConsumer[] => [mountConsumer(scope, key, mount, at)];
       yield { part: mount, report: at, users: ofMount };
       for (const options of ["volume", "bind", "tmpfs"] as const)
         yield { part: mount[options] ?? {}, report: at.at(options), users: ofMount };
@@ -142,26 +142,26 @@ function isInherited(model: ComposeModel, service: Service, mount: Mount): boole
     .some(({ target, source }) => target === mount.target && source === mount.source);
 }
 
-function mountUser(
+function mountConsumer(
   { project, folders }: Scope,
   key: string,
   mount: Mount,
   report: Diagnostics,
 ): DataConsumer {
   const { type, source = "" } = mount;
-  if (type === "volume") return volumeUser(project.model, key, mount);
+  if (type === "volume") return volumeConsumer(project.model, key, mount);
   if (type !== "bind") return { key, obstacle: `this mount has the type ${type}` };
   if (!folders.uses.some((use) => use.mount === mount))
     report.notice(`${source} is a path of the host, and is not copied. Put its data into a volume`);
-  else if (folders.placeOf(source).kind === "files") {
+  else if (folders.storageOf(source).kind === "files") {
     const shown = displayPath(project, source);
     const advice = `If it holds data, write ${choiceText(project, shown, "volume")}`;
     return { key, obstacle: `${shown} is sent as read-only files. ${advice}` };
   }
-  return serviceUser(project.model, key);
+  return serviceConsumer(project.model, key);
 }
 
-function volumeUser(model: ComposeModel, key: string, mount: Mount): DataConsumer {
+function volumeConsumer(model: ComposeModel, key: string, mount: Mount): DataConsumer {
   const volume: Partial<Volume> = model.volumes?.[mount.source ?? ""] ?? {};
   const labels = { ...volume.labels, ...mount.volume?.labels };
   if ((volume.driver ?? "local") !== "local")
@@ -170,10 +170,10 @@ function volumeUser(model: ComposeModel, key: string, mount: Mount): DataConsume
     return { key, obstacle: "`driver_opts` mounts other storage" };
   if (labels[PIN_LABEL] === "false")
     return { key, obstacle: `it has the label ${PIN_LABEL}=false` };
-  return serviceUser(model, key);
+  return serviceConsumer(model, key);
 }
 
-function serviceUser(model: ComposeModel, key: string): DataConsumer {
+function serviceConsumer(model: ComposeModel, key: string): DataConsumer {
   const { deploy, image } = model.services[key] ?? {};
   if (image === "process") return { key, obstacle: `${key} is a process, and has no volumes` };
   if (deploy?.labels?.[PIN_LABEL] === "false")

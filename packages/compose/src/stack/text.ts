@@ -32,13 +32,17 @@ const SWARM_FIELD =
  * Escapes template syntax. Managers read variables, host names and mounts as Go's templates, and Compose does not. So only a text that names a field
  * of Docker Swarm stays a template. In all others, double braces are quoted.
  */
-export function literal(text: string): string {
+export function escapeTemplate(text: string): string {
   return !text.includes("{{") || SWARM_FIELD.test(text) ? text : text.replaceAll("{{", '{{"{{"}}');
 }
 
-/** Applies {@link literal} to all values. */
-export function literals(values: Readonly<Record<string, string>>): Record<string, string> {
-  return Object.fromEntries(Object.entries(values).map(([key, text]) => [key, literal(text)]));
+/** Applies {@link escapeTemplate} to all values. */
+export function escapeTemplateValues(
+  values: Readonly<Record<string, string>>,
+): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(values).map(([key, text]) => [key, escapeTemplate(text)]),
+  );
 }
 
 /** Returns the entries sorted by key, so that the order in a file changes no spec. */

@@ -68,7 +68,7 @@ export async function translateProject(given: Project, deployed?: Deployed): Pro
   noticeSharedIngress(services, (name) => !folders.history.hasService(name));
   const networks = networksOf(model, root);
   return {
-    notices: root.close(),
+    notices: root.finish(),
     sources: sources.all,
     volumes: folders.volumes,
     leftVolumes: folders.leftVolumes,

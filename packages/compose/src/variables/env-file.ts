@@ -28,7 +28,7 @@ export interface EnvFile {
   readonly place: Place | undefined;
 }
 
-interface Outer extends Variables {
+interface OuterScope extends Variables {
   readonly fallback?: ReadonlyMap<string, string>;
 }
 
@@ -36,13 +36,13 @@ interface Outer extends Variables {
 export async function readEnvFile(
   { path, format, place }: EnvFile,
   values: Map<string, string>,
-  outer: Outer,
+  outer: OuterScope,
 ): Promise<void> {
   const text = await outer.reading.read(path, place, COMMENT);
   (format === "raw" ? parseRaw : parse)(text, path, values, outer);
 }
 
-function parse(text: string, file: string, values: Map<string, string>, outer: Outer): void {
+function parse(text: string, file: string, values: Map<string, string>, outer: OuterScope): void {
   const lookup = (name: string) =>
     outer.lookup(name) ?? values.get(name) ?? outer.fallback?.get(name);
   const variables = { ...outer, lookup };

@@ -38,21 +38,21 @@ export function parseYaml(original: string, file: string, reading: LoadContext):
         ...warnings.filter(({ code }) => code === "BAD_ALIAS"),
         ...errors,
       ])
-      .find((each) => !isCloseComment(each, text));
+      .find((each) => !isAdjacentComment(each, text));
     if (error === undefined) {
       dropAddedBreak(documents.at(-1)?.contents, text);
       return toTrees(documents, placeAt, reading).map(asMapping);
     }
-    const mended =
+    const repaired =
       parsed < REPARSED_CHARACTERS_MAX
         ? (endAlias(error, text) ??
           dropEscape(error, text) ??
           quoteDash(error, text) ??
           indentCutValue(text, tokens))
         : undefined;
-    if (mended === undefined)
+    if (repaired === undefined)
       throw new ComposeError("syntax", explain(error, text), placeAt(error.pos[0]));
-    text = mended;
+    text = repaired;
   }
 }
 
@@ -100,7 +100,7 @@ function dropAddedBreak(node: ParsedNode | null | undefined, text: string): void
 }
 
 /** Compose accepts a comment right after a quote or bracket. */
-function isCloseComment({ code, pos: [offset] }: YAMLError, text: string): boolean {
+function isAdjacentComment({ code, pos: [offset] }: YAMLError, text: string): boolean {
   return code === "MISSING_CHAR" && text[offset] === "#";
 }
 

@@ -5,10 +5,13 @@ import type { Environment } from "@waggle/client/internal";
 import type { Build } from "@waggle/compose";
 import { argumentsOf, type BuildPlan, extraHostsOf, isRemote, ulimitsOf } from "./build-plan.ts";
 import { dockerContext } from "./docker-cli.ts";
-import type { ImageShipment } from "./engines.ts";
+import type { ImageShipContext } from "./engines.ts";
 
 /** Builds with `docker buildx`, as Compose does. Returns a name of the image in the local Engine. */
-export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan): Promise<string> {
+export async function buildWithBuildx(
+  shipment: ImageShipContext,
+  plan: BuildPlan,
+): Promise<string> {
   const { builtBases = [] } = plan;
   const env = {
     ...shipment.env,
@@ -32,7 +35,7 @@ export async function buildWithBuildx(shipment: ImageShipment, plan: BuildPlan):
 /** The arguments of `docker`. An inline Dockerfile is its input. */
 export function buildxArguments(
   { build, tags, platform, fastCompression }: BuildPlan,
-  secrets: ImageShipment["secrets"] = {},
+  secrets: ImageShipContext["secrets"] = {},
   env: Environment = {},
 ): string[] {
   const pairs = (values: Readonly<Record<string, string>> = {}): string[] =>

@@ -14,8 +14,8 @@ import { createTraceReader } from "./buildkit-trace.ts";
 import { credentialsFor } from "./credentials.ts";
 import { proxyArguments } from "./docker-cli.ts";
 import { imagesOf } from "./dockerfile-images.ts";
-import { type ImageShipment, type Engine, inspectImage, readMessages } from "./engines.ts";
-import { hasLocalBase, pullBaseImages, requiringBuiltBases } from "./local-base-images.ts";
+import { type ImageShipContext, type Engine, inspectImage, readMessages } from "./engines.ts";
+import { hasLocalBase, pullBaseImages, guardBuiltBases } from "./local-base-images.ts";
 
 /** The classic builder, or BuildKit. */
 type Builder =
@@ -53,12 +53,12 @@ export function keyForBuildx(build: Build): string | undefined {
 
 /** Builds with the API of an Engine. Returns the id of the image. */
 export async function buildWithEngine(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   engine: Engine,
   plan: BuildPlan,
 ): Promise<string> {
   const { env, signal } = shipment;
-  const { dockerfile, name, content } = await contextOf(plan.build);
+  const { dockerfile, name, content } = await loadBuildContext(plan.build);
   const args = { ...(await proxyArguments(env, engine.host)), ...argumentsOf(plan.build) };
   const images = imagesOf(dockerfile, args);
   const accounts = await loadBuildCredentials(shipment, engine, images);
@@ -81,7 +81,7 @@ export async function buildWithEngine(
   const pullsFirst = hasOwn || logins.some((login) => login !== undefined);
   if (pullsFirst) await pullBaseImages(shipment, engine, plan, images);
   const buildKit = { version: 2, ...(pullsFirst && { pull: false }) } as const;
-  if (hasOwn) return build(buildKit, await requiringBuiltBases(shipment, engine, plan));
+  if (hasOwn) return build(buildKit, await guardBuiltBases(shipment, engine, plan));
   const { withSession } = await import("./buildkit-session.ts");
   return withSession(engine, accounts, signal, (session) => build({ ...buildKit, session }));
 }
@@ -90,14 +90,14 @@ export async function buildWithEngine(
 async function followBuild(
   engine: Engine,
   plan: BuildPlan,
-  answer: AsyncIterable<Uint8Array>,
+  response: AsyncIterable<Uint8Array>,
 ): Promise<string> {
   const readTrace = createTraceReader();
   /** The image of each stage. */
   const ids: string[] = [];
   let lastStep: string | undefined;
   try {
-    for await (const { stream = "", aux } of readMessages(answer)) {
+    for await (const { stream = "", aux } of readMessages(response)) {
       plan.onOutput(typeof aux === "string" ? readTrace(Buffer.from(aux, "base64")) : stream);
       if (typeof aux === "object" && aux.ID !== undefined) ids.push(aux.ID);
       lastStep = STEP_RESULT.exec(stream)?.[1] ?? lastStep;
@@ -141,7 +141,7 @@ async function readDockerfile(build: Build): Promise<{ file: string; dockerfile:
   return { file, dockerfile: inline ?? (await readFile(file, "utf8")) };
 }
 
-async function contextOf(
+async function loadBuildContext(
   build: Build,
 ): Promise<{ dockerfile: string; name: string; content?: AsyncIterable<Uint8Array> }> {
   const { context, dockerfile: name = "Dockerfile", dockerfile_inline: inline } = build;

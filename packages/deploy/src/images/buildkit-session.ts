@@ -33,17 +33,17 @@ export async function withSession<T>(
     "x-docker-expose-session-grpc-method": CREDENTIALS,
   };
   const over = new AbortController();
-  const answers = new PassThrough();
+  const responses = new PassThrough();
   let begin = (): void => undefined;
   const begun = new Promise<void>((resolve) => (begin = resolve));
   // The client starts reading this input only once the Engine has accepted the session, so the first read signals that.
   async function* input(): AsyncGenerator<Buffer> {
     begin();
-    yield* answers;
+    yield* responses;
   }
   const options = { headers, input: input(), signal: AbortSignal.any([signal, over.signal]) };
   const calls = Readable.from(api.stream("POST", "/session", options), { objectMode: false });
-  const connection = Duplex.from({ readable: calls, writable: answers });
+  const connection = Duplex.from({ readable: calls, writable: responses });
   const server = createServer().on("stream", (call: ServerHttp2Stream, { ":path": method }) => {
     call.on("error", () => undefined);
     serve(call, method, accounts).catch(() => call.destroy());
@@ -64,23 +64,23 @@ async function serve(
   accounts: readonly Credentials[],
 ): Promise<void> {
   const headers = { "content-type": "application/grpc" };
-  const question = (await buffer(call.iterator({ destroyOnReturn: false }))).subarray(PREFIX_BYTES);
+  const request = (await buffer(call.iterator({ destroyOnReturn: false }))).subarray(PREFIX_BYTES);
   if (method !== CREDENTIALS && method !== HEALTH) {
     // BuildKit then fetches tokens itself.
     call.respond({ ...headers, "grpc-status": GRPC_STATUS.unimplemented }, { endStream: true });
     return;
   }
-  const answer = method === HEALTH ? SERVING : encodeTexts(loginFor(question, accounts));
+  const response = method === HEALTH ? SERVING : encodeTexts(loginFor(request, accounts));
   const prefix = Buffer.alloc(PREFIX_BYTES);
-  prefix.writeUInt32BE(answer.length, 1);
+  prefix.writeUInt32BE(response.length, 1);
   call.respond(headers, { waitForTrailers: true });
   call.once("wantTrailers", () => call.sendTrailers({ "grpc-status": GRPC_STATUS.ok }));
-  call.end(Buffer.concat([prefix, answer]));
+  call.end(Buffer.concat([prefix, response]));
 }
 
 /** Returns the user name and secret that BuildKit requests. Without them, it accesses the registry anonymously. */
-function loginFor(question: Buffer, accounts: readonly Credentials[]): string[] {
-  const host = fields(question, HOST_FIELD).join("");
+function loginFor(request: Buffer, accounts: readonly Credentials[]): string[] {
+  const host = fields(request, HOST_FIELD).join("");
   const registries = [host, registryOf(host === DOCKER_HUB_HOST ? "docker.io" : host)];
   const account = accounts.find(({ serveraddress }) => registries.includes(serveraddress));
   if (account === undefined) return [];

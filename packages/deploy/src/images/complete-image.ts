@@ -23,7 +23,7 @@ interface EngineImageRef {
   readonly sources?: readonly string[];
 }
 
-type Fetching = Pick<Deployment, "env" | "signal">;
+type FetchContext = Pick<Deployment, "env" | "signal">;
 
 /** An Engine has described or exported only a part of an image. */
 export class IncompleteImage extends Error {
@@ -39,7 +39,7 @@ export class IncompleteImage extends Error {
  * @throws IncompleteImage
  */
 export async function withCompleteImage<T>(
-  deployment: Fetching,
+  deployment: FetchContext,
   located: EngineImageRef,
   ship: (image: EngineImage) => Promise<T>,
 ): Promise<T> {
@@ -58,7 +58,10 @@ export async function withCompleteImage<T>(
 }
 
 /** Downloads what the Engine lacks of a registry's image, or of the base of a built one. @throws IncompleteImage */
-export async function fetchLayers(deployment: Fetching, located: EngineImageRef): Promise<void> {
+export async function fetchLayers(
+  deployment: FetchContext,
+  located: EngineImageRef,
+): Promise<void> {
   let base = await inspectImage(located.engine, located.image);
   while (base.Parent) base = await inspectImage(located.engine, base.Parent);
   const names = (base.RepoDigests ?? []).filter(

@@ -4,18 +4,18 @@ import { callEndpoint, endpoints } from "@waggle/client/internal/endpoints";
 import type { Platform } from "../artifacts/ship-context.ts";
 import { ENGINE_WORK_TIMEOUT_MS } from "../limits.ts";
 import { lookUpImage } from "./registry-lookup.ts";
-import { type ImageShipment, pullImage } from "./engines.ts";
+import { type ImageShipContext, pullImage } from "./engines.ts";
 
 export type ImageCopy = NonNullable<ContainerSpecJson["ImageCopy"]>;
 
 /** True unless the registry is known to serve the image without a login. */
-export async function needsLogin(shipment: ImageShipment, image: string): Promise<boolean> {
+export async function needsLogin(shipment: ImageShipContext, image: string): Promise<boolean> {
   return !("digest" in (await lookUpImage(shipment, image, undefined)));
 }
 
 /** Stores a copy of a registry's image on the managers. A failure is only a notice, because nodes can still pull the image. */
 export async function copyImage(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   image: string,
   registryAuth: string,
   offered: readonly Platform[],
@@ -45,7 +45,7 @@ export async function copyImage(
 
 /** Copies the image to the image store. The manager's Engine is tried first, because the layers then do not pass through this machine. */
 async function store(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   image: string,
   registryAuth: string,
   platform: string,

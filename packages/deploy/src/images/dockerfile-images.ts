@@ -43,7 +43,7 @@ export function imagesOf(
 function expand(word: string, values: ReadonlyMap<string, string>): string {
   const replace = (
     _: string,
-    ...[plain, braced = "", operator = "", other = ""]: Parts
+    ...[plain, braced = "", operator = "", other = ""]: CaptureGroups
   ): string => {
     const value = values.get(plain ?? braced) ?? "";
     if (operator.endsWith("+")) return value && expand(other, values);
@@ -52,4 +52,4 @@ function expand(word: string, values: ReadonlyMap<string, string>): string {
   return word.replace(/["']/g, "").replace(VARIABLE, replace);
 }
 
-type Parts = (string | undefined)[];
+type CaptureGroups = (string | undefined)[];

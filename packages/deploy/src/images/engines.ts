@@ -55,13 +55,16 @@ interface EngineVersion {
 export async function findLocalEngine(env: Environment): Promise<Engine | undefined> {
   const host = await dockerHost(env);
   const api = createClient(routeTo(host, env));
-  const engine = await engineAt(api, process.platform === "linux" && host.startsWith("unix://"));
+  const engine = await probeEngine(api, process.platform === "linux" && host.startsWith("unix://"));
   if (engine === undefined) api.close();
   return engine && { ...engine, host, isOnThisMachine: host.startsWith("unix://") };
 }
 
 /** The Engine at a socket, or behind the socket of a node. */
-async function engineAt(api: DeployClient, mayShareLoopback = false): Promise<Engine | undefined> {
+async function probeEngine(
+  api: DeployClient,
+  mayShareLoopback = false,
+): Promise<Engine | undefined> {
   const version = await api
     .version({ timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS })
     .catch(() => undefined);
@@ -196,7 +199,7 @@ export interface Builders {
 export type BuildSource = Extract<Source, { kind: "build" }>;
 
 /** A `ShipContext` with the Engines that build and export its images. */
-export interface ImageShipment extends ShipContext {
+export interface ImageShipContext extends ShipContext {
   readonly builders: Builders;
   /** The builds that have started, by source and Engine. Each resolves to a name of its image. */
   readonly builds: Map<string, Promise<string>>;
@@ -210,7 +213,7 @@ export function createBuilders({ client, env }: Deployment): Builders {
   const allowsBuildx = env["DOCKER_BUILDKIT"] !== "0";
   return {
     local: () => (local ??= findLocalEngine(env)),
-    manager: () => (manager ??= engineAt(client)),
+    manager: () => (manager ??= probeEngine(client)),
     allowsBuildx,
     hasBuildx: async () =>
       allowsBuildx &&

@@ -2,7 +2,7 @@
 import type { TaskSpecJson } from "@waggle/client";
 import type { Platform } from "../artifacts/ship-context.ts";
 import { copyImage, type ImageCopy, needsLogin } from "./copy-image.ts";
-import type { ImageShipment } from "./engines.ts";
+import type { ImageShipContext } from "./engines.ts";
 
 /** The logins, platforms and copies of the images of one deployment. Each key is the reference of an image. */
 export class ImageDetails {
@@ -21,7 +21,7 @@ export class ImageDetails {
   }
 
   /** Gives the managers a copy of each image that needs a login, since the login may expire. */
-  async copyPrivateImages(shipment: ImageShipment): Promise<void> {
+  async copyPrivateImages(shipment: ImageShipContext): Promise<void> {
     const { client, dryRun, signal } = shipment;
     const logins = dryRun ? [] : [...this.logins].filter(([image]) => image.includes("@"));
     const lacksCopy = async (image: string): Promise<boolean> => {

@@ -4,12 +4,12 @@ import { messageOf } from "@waggle/client/internal";
 import { queryRegistry } from "./registry-lookup.ts";
 import type { BuildPlan } from "./build-plan.ts";
 import { credentialsFor, encodeHeader } from "./credentials.ts";
-import { type ImageShipment, type Engine, findImage, pullImage } from "./engines.ts";
+import { type ImageShipContext, type Engine, findImage, pullImage } from "./engines.ts";
 import { withCompleteImage } from "./complete-image.ts";
 
 /** Whether the build must use an image of the Engine, although a registry may have another one of that name. */
 export async function hasLocalBase(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   engine: Engine,
   { build, platform, builtBases = [] }: BuildPlan,
   images: readonly string[],
@@ -23,8 +23,8 @@ export async function hasLocalBase(
 }
 
 /** A plan that fails if BuildKit takes a registry's image in place of one that this deployment has built. This is detected by the digests in the build output. */
-export async function requiringBuiltBases(
-  shipment: ImageShipment,
+export async function guardBuiltBases(
+  shipment: ImageShipContext,
   engine: Engine,
   plan: BuildPlan,
 ): Promise<BuildPlan> {
@@ -45,25 +45,25 @@ export async function requiringBuiltBases(
 
 /** The registry's digest for a name, if the Engine has another image of that name. */
 async function findConflictingDigest(
-  { env, signal }: ImageShipment,
+  { env, signal }: ImageShipContext,
   engine: Engine,
   image: string,
 ): Promise<string | undefined> {
   const own = await findImage(engine, image);
   if (own === undefined) return undefined;
   const account = await credentialsFor(image, env);
-  const answer = await queryRegistry(
+  const lookup = await queryRegistry(
     { client: engine.api, signal },
     image,
     account && encodeHeader(account),
   );
-  if (!("digest" in answer)) return undefined;
-  return own.RepoDigests?.some((each) => each.endsWith(answer.digest)) ? undefined : answer.digest;
+  if (!("digest" in lookup)) return undefined;
+  return own.RepoDigests?.some((each) => each.endsWith(lookup.digest)) ? undefined : lookup.digest;
 }
 
 /** Pulls the base images of a build into the Engine, as far as possible. */
 export async function pullBaseImages(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   engine: Engine,
   { build, platform = "", onOutput }: BuildPlan,
   images: readonly string[],

@@ -4,7 +4,7 @@ import { isDigest } from "../artifacts/names.ts";
 import type { Platform } from "../artifacts/ship-context.ts";
 import type { Deployment } from "../deployment.ts";
 import { REGISTRY_TIMEOUT_MS } from "../limits.ts";
-import type { ImageShipment } from "./engines.ts";
+import type { ImageShipContext } from "./engines.ts";
 
 /** The result of a registry lookup. `isAbsent` means that the registry responded, and has no such image. */
 export type RegistryLookup =
@@ -47,7 +47,7 @@ export async function queryRegistry(
 
 /** Looks up an image through the manager, so that all users get the same result. Falls back to this machine if the manager has no Engine. */
 export async function lookUpImage(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   image: string,
   registryAuth: string | undefined,
 ): Promise<RegistryLookup> {

@@ -7,7 +7,7 @@ import {
   type Engine,
   type EngineImage,
   findImage,
-  type ImageShipment,
+  type ImageShipContext,
   isSamePlatform,
 } from "./engines.ts";
 import { isSameTag } from "./image-names.ts";
@@ -21,37 +21,40 @@ const KEEPING_POLICIES: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /** Returns a name under which all nodes get the same image, also after a rollback. */
-export async function resolveImage(shipment: ImageShipment, source: ImageSource): Promise<string> {
+export async function resolveImage(
+  shipment: ImageShipContext,
+  source: ImageSource,
+): Promise<string> {
   const { name, image, pullPolicy } = source;
   const { env, notify } = shipment;
   if (pullPolicy === "never" && image.includes("@")) return image;
   // Use no credentials with `never`: they would make the managers pull the image to store a copy.
   const credentials = pullPolicy === "never" ? undefined : await credentialsFor(image, env);
   const registryAuth = credentials && encodeHeader(credentials);
-  const pulled = (reference: string, answer?: RegistryLookup): string => {
+  const pulled = (reference: string, lookup?: RegistryLookup): string => {
     if (registryAuth !== undefined) shipment.onRegistryAuth?.(reference, registryAuth);
-    if (answer && "digest" in answer) shipment.onPlatforms?.(reference, answer.platforms);
+    if (lookup && "digest" in lookup) shipment.onPlatforms?.(reference, lookup.platforms);
     return reference;
   };
-  const ask = async (): Promise<RegistryLookup> =>
+  const queryDigest = async (): Promise<RegistryLookup> =>
     pullPolicy === "never"
       ? { isAbsent: true, why: "pull_policy is never" }
       : lookUpImage(shipment, image, registryAuth);
-  if (image.includes("@")) return pulled(image, await ask());
+  if (image.includes("@")) return pulled(image, await queryDigest());
   const current = currentImageOf(shipment, source);
   if (current !== undefined && KEEPING_POLICIES.has(pullPolicy)) {
     if (storedImageDigest(current) === undefined) return pulled(current);
     // It came from the user's Engine. As with Compose, a new build under that tag replaces it.
     return (await shipLocal(shipment, source)) ?? current;
   }
-  const answer = await ask();
-  if ("digest" in answer) {
+  const lookup = await queryDigest();
+  if ("digest" in lookup) {
     const wouldReplace =
-      registryAuth !== undefined && (await managerKeepsOwn(shipment, source, answer.digest));
-    return wouldReplace ? pulled(image) : pulled(`${image}@${answer.digest}`, answer);
+      registryAuth !== undefined && (await managerKeepsOwn(shipment, source, lookup.digest));
+    return wouldReplace ? pulled(image) : pulled(`${image}@${lookup.digest}`, lookup);
   }
   // While a registry is down or refuses the login, an old pull must not replace the registry's image.
-  if (answer.isAbsent || !isFromRegistry(current)) {
+  if (lookup.isAbsent || !isFromRegistry(current)) {
     const stored = await shipLocal(shipment, source);
     if (stored !== undefined) return stored;
   }
@@ -63,13 +66,13 @@ export async function resolveImage(shipment: ImageShipment, source: ImageSource)
     current === undefined
       ? `Each node will use the image that it has${pullPolicy === "never" ? "" : " or finds"} under this name`
       : "It keeps the current one";
-  notify(name, `the digest of ${image} is unknown (${answer.why}). ${outcome}${risk}`);
+  notify(name, `the digest of ${image} is unknown (${lookup.why}). ${outcome}${risk}`);
   return pulled(current ?? image);
 }
 
 /** Whether the policy keeps another image that the manager has under the tag. The pull for a copy would replace that one. */
 async function managerKeepsOwn(
-  { builders, notify }: ImageShipment,
+  { builders, notify }: ImageShipContext,
   { name, image, pullPolicy }: ImageSource,
   digest: string,
 ): Promise<boolean> {
@@ -101,7 +104,7 @@ function isFromRegistry(image: string | undefined): boolean {
 
 /** Stores the image of the local Engine, if that has one which the nodes can run. */
 async function shipLocal(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   source: ImageSource,
 ): Promise<string | undefined> {
   const { name, image, platform } = source;
@@ -119,7 +122,7 @@ async function shipLocal(
 }
 
 async function shipIfRunnable(
-  shipment: ImageShipment,
+  shipment: ImageShipContext,
   source: ImageSource,
   engine: Engine,
   found: EngineImage,

@@ -7,7 +7,7 @@ import { buildWithEngine, keyForBuildx } from "./build-with-engine.ts";
 import {
   type BuildSource,
   type Engine,
-  type ImageShipment,
+  type ImageShipContext,
   inspectImage,
   isSamePlatform,
 } from "./engines.ts";
@@ -31,11 +31,11 @@ interface BuildRequest {
 }
 
 /** Builds an image, stores it on the managers, and returns its name there. */
-export async function shipBuild(shipment: ImageShipment, source: BuildSource): Promise<string> {
+export async function shipBuild(shipment: ImageShipContext, source: BuildSource): Promise<string> {
   const all = shipment.projectSources?.filter((each) => each.kind === "build") ?? [];
   const node = await loadBuildGraph(source, all);
-  const order = await orderFor(shipment, node);
-  const { engine } = order;
+  const request = await chooseBuildTarget(shipment, node);
+  const { engine } = request;
   let ahead: Promise<unknown> | undefined;
   const onUnpacking = (): void => {
     ahead ??= inspectImage(engine, repositoryOf(source.name))
@@ -43,17 +43,20 @@ export async function shipBuild(shipment: ImageShipment, source: BuildSource): P
       // `shipImage` uploads what is still missing, and reports failures.
       .catch(() => undefined);
   };
-  const built = await buildOnce(shipment, { ...order, onUnpacking }).finally(() => ahead);
+  const built = await buildOnce(shipment, { ...request, onUnpacking }).finally(() => ahead);
   const sources = buildsIn(node).flatMap(({ externalImages }) => externalImages);
-  return withCompleteImage(shipment, { ...order, image: built, sources }, (image) =>
+  return withCompleteImage(shipment, { ...request, image: built, sources }, (image) =>
     shipImage(shipment, source.name, engine, image),
   );
 }
 
-async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<BuildRequest> {
+async function chooseBuildTarget(
+  shipment: ImageShipContext,
+  node: BuildNode,
+): Promise<BuildRequest> {
   const { builders, notify } = shipment;
   const { source } = node;
-  const [platform, local] = await Promise.all([platformFor(shipment, source), builders.local()]);
+  const [platform, local] = await Promise.all([choosePlatform(shipment, source), builders.local()]);
   if (source.platform === undefined && (await builders.platforms()).length > 1)
     notify(
       source.name,
@@ -77,16 +80,16 @@ async function orderFor(shipment: ImageShipment, node: BuildNode): Promise<Build
 }
 
 /** Builds an image once in each Engine, and resolves to a name of it there. */
-function buildOnce(shipment: ImageShipment, order: BuildRequest): Promise<string> {
-  const key = `${order.node.source.name} ${order.engine.host}`;
-  const built = shipment.builds.get(key) ?? runBuild(shipment, order);
+function buildOnce(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
+  const key = `${request.node.source.name} ${request.engine.host}`;
+  const built = shipment.builds.get(key) ?? runBuild(shipment, request);
   shipment.builds.set(key, built);
   return built;
 }
 
-async function runBuild(shipment: ImageShipment, order: BuildRequest): Promise<string> {
-  await buildBases(shipment, order);
-  const { node, engine, platform, onUnpacking } = order;
+async function runBuild(shipment: ImageShipContext, request: BuildRequest): Promise<string> {
+  await buildBases(shipment, request);
+  const { node, engine, platform, onUnpacking } = request;
   const { name, build, image } = node.source;
   const onManager = engine.host === undefined;
   const { builders, signal } = shipment;
@@ -122,9 +125,12 @@ async function runBuild(shipment: ImageShipment, order: BuildRequest): Promise<s
 }
 
 /** Gives the Engine the images of the other services that a build uses, under the names that it expects. */
-async function buildBases(shipment: ImageShipment, { node, engine }: BuildRequest): Promise<void> {
+async function buildBases(
+  shipment: ImageShipContext,
+  { node, engine }: BuildRequest,
+): Promise<void> {
   for (const [repo, base] of node.bases) {
-    const platform = await platformFor(shipment, base.source);
+    const platform = await choosePlatform(shipment, base.source);
     const image = await buildOnce(shipment, { node: base, engine, platform });
     if (!repo.startsWith("service:"))
       await engine.api.request("POST", `/images/${image}/tag`, { query: { repo } });
@@ -132,8 +138,8 @@ async function buildBases(shipment: ImageShipment, { node, engine }: BuildReques
 }
 
 /** Chooses the platform to build for. A stored image supports only one. */
-async function platformFor(
-  { builders }: ImageShipment,
+async function choosePlatform(
+  { builders }: ImageShipContext,
   { platform, build: { platforms: offered = [] } }: BuildSource,
 ): Promise<string | undefined> {
   if (platform !== undefined) return platform;
@@ -156,7 +162,7 @@ interface BuildOutput {
 
 /** Runs a build, periodically reports its latest line, and reports the tail of the output on failure. Retries once after a lost snapshot. */
 async function withOutput(
-  { emit, signal }: ImageShipment,
+  { emit, signal }: ImageShipContext,
   source: string,
   build: (output: BuildOutput) => Promise<string>,
 ): Promise<string> {

@@ -21,7 +21,7 @@ const HELD_BYTES = 32 * 1024;
 export class FolderReader {
   readonly #project: string;
   readonly #deployment: Deployment;
-  readonly #holders: string[] = [];
+  readonly #helperIds: string[] = [];
   readonly #closed = new AbortController();
   #engine: Promise<DeployClient | undefined> | undefined;
 
@@ -58,7 +58,7 @@ export class FolderReader {
     this.#closed.abort();
     const engine = await this.#engine;
     if (engine === undefined) return;
-    for (const id of this.#holders) await removeHelperContainer(engine, id);
+    for (const id of this.#helperIds) await removeHelperContainer(engine, id);
     engine.close();
   }
 
@@ -84,9 +84,9 @@ export class FolderReader {
     const { signal, emit } = this.#deployment;
     const message = "reading through the Docker Engine of this machine";
     emit({ type: "notice", subject: folder.shown, message });
-    const holderId = await createHelperContainer(engine, folder);
-    this.#holders.push(holderId);
-    return archiveFromHelper(engine, holderId, AbortSignal.any([signal, this.#closed.signal]));
+    const helperId = await createHelperContainer(engine, folder);
+    this.#helperIds.push(helperId);
+    return archiveFromHelper(engine, helperId, AbortSignal.any([signal, this.#closed.signal]));
   }
 
   async #requireNoWriter({ path, shown }: FolderVolume): Promise<void> {

@@ -24,7 +24,7 @@ export function scanFolder(
   signal: AbortSignal,
   entriesMax: number,
 ): Promise<FolderScan | undefined> {
-  return new FolderWalk(signal, entriesMax).survey(Buffer.from(folder));
+  return new FolderWalk(signal, entriesMax).scan(Buffer.from(folder));
 }
 
 /** One walk through a folder. Its paths are bytes, because a file's name need not be valid text. */
@@ -43,7 +43,7 @@ class FolderWalk {
     this.#entriesMax = entriesMax;
   }
 
-  async survey(root: Buffer): Promise<FolderScan | undefined> {
+  async scan(root: Buffer): Promise<FolderScan | undefined> {
     const stats = await this.#tryToRead(root, stat(root));
     const isMissing = stats === undefined && this.#unreadable === undefined;
     if (isMissing) return undefined;

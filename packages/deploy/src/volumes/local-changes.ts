@@ -17,7 +17,7 @@ export class LocalChanges {
   }
 
   /** Records the current state of a folder that seeds its volume. */
-  async note({ name, path }: FolderVolume): Promise<FolderScan | undefined> {
+  async record({ name, path }: FolderVolume): Promise<FolderScan | undefined> {
     const scan = await scanFolder(path, this.#deployment.signal, FOLDER_COMPARED_ENTRIES_MAX);
     if (scan?.hasFiles !== true) return undefined;
     this.#seen.set(keyOf(name, scan.fingerprint), scan.fingerprint);
@@ -28,7 +28,7 @@ export class LocalChanges {
   async report(folders: readonly FolderVolume[]): Promise<void> {
     let cache: DigestCache | undefined;
     for (const folder of folders) {
-      const scan = await this.note(folder);
+      const scan = await this.record(folder);
       if (scan === undefined) continue;
       cache ??= await openDigestCache(this.#deployment.env);
       if (cache.get(keyOf(folder.name, scan.fingerprint)) !== undefined) continue;

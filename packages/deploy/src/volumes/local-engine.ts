@@ -6,7 +6,7 @@ import type { FolderVolume } from "@waggle/compose/stack";
 import type { DeployClient } from "../deploy-client.ts";
 import { DOCKER_RESPONSE_TIMEOUT_MS } from "../limits.ts";
 
-const ANSWER = { timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS };
+const REQUEST_OPTIONS = { timeoutMs: DOCKER_RESPONSE_TIMEOUT_MS };
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);
 
@@ -22,11 +22,18 @@ export async function findWriters(
   folder: string,
   project: string,
 ): Promise<string[]> {
-  const containers = (await engine.request("GET", "/containers/json", ANSWER)) as ListedContainer[];
-  const [folderPath, projectPath] = await Promise.all([resolved(folder), resolved(project)]);
+  const containers = (await engine.request(
+    "GET",
+    "/containers/json",
+    REQUEST_OPTIONS,
+  )) as ListedContainer[];
+  const [folderPath, projectPath] = await Promise.all([
+    resolveRealPath(folder),
+    resolveRealPath(project),
+  ]);
   const writers: string[] = [];
   for (const container of containers) {
-    const mounted = await writablePathsOf(container);
+    const mounted = await resolveWritablePaths(container);
     const mountsPart = mounted.some((path) => contains(folderPath, path));
     // A parent counts only within the project. Tools mount the home directory, and this command may run in such a tool.
     const mountsParent = mounted.some(
@@ -37,10 +44,12 @@ export async function findWriters(
   return writers;
 }
 
-function writablePathsOf({ Mounts }: ListedContainer): Promise<string[]> {
+function resolveWritablePaths({ Mounts }: ListedContainer): Promise<string[]> {
   const binds = (Mounts ?? []).filter(({ Type, RW }) => Type === "bind" && RW);
   // Docker Desktop has the files of this machine below that folder.
-  return Promise.all(binds.map(({ Source }) => resolved(Source.replace(/^\/host_mnt(?=\/)/, ""))));
+  return Promise.all(
+    binds.map(({ Source }) => resolveRealPath(Source.replace(/^\/host_mnt(?=\/)/, ""))),
+  );
 }
 
 function isOfCompose({ Labels }: ListedContainer): boolean {
@@ -83,10 +92,10 @@ export function archiveFromHelper(
 
 /** Removes a helper container. Never rejects. */
 export async function removeHelperContainer(engine: DeployClient, id: string): Promise<void> {
-  await engine.request("DELETE", `/containers/${id}`, ANSWER).catch(() => undefined);
+  await engine.request("DELETE", `/containers/${id}`, REQUEST_OPTIONS).catch(() => undefined);
 }
 
-function resolved(path: string): Promise<string> {
+function resolveRealPath(path: string): Promise<string> {
   return realpath(path).catch(() => path);
 }
 

@@ -73,7 +73,7 @@ export class VolumeSeeder {
         kept.push(folder);
         continue;
       }
-      const fill = await this.#fillOf(folder, place, changes);
+      const fill = await this.#planFill(folder, place, changes);
       if (fill !== undefined) planned.push(fill);
     }
     await changes.report(kept);
@@ -99,8 +99,8 @@ export class VolumeSeeder {
     const hasMounted = sources.some((source) => source.kind === "folder" && source.mounted);
     if (!hasMounted && own.length === 0) return;
     const deployed = await repeatWhileDown(this.#deployment, () => readDeployed(this.#deployment));
-    const present = await translateProject(this.#project, deployed);
-    if (isDeepStrictEqual(volumeNamesOf(present), volumeNamesOf(translation))) return;
+    const current = await translateProject(this.#project, deployed);
+    if (isDeepStrictEqual(volumeNamesOf(current), volumeNamesOf(translation))) return;
     throw new DeployError(
       "conflict",
       "another deployment has changed which folders are volumes. Nothing changed. Deploy again.",
@@ -108,14 +108,14 @@ export class VolumeSeeder {
   }
 
   /** Plans how one volume is seeded. Resolves to `undefined` if it starts empty. */
-  async #fillOf(
+  async #planFill(
     folder: FolderVolume,
     place: StackDataJson | undefined,
     changes: LocalChanges,
   ): Promise<ScannedFill | undefined> {
     const { name, shown, path } = folder;
     try {
-      await changes.note(folder);
+      await changes.record(folder);
       const scan = await scanFolder(path, this.#deployment.signal, Infinity);
       if (scan === undefined) return undefined;
       const node = nodeFor(folder, scan, place);

@@ -3,7 +3,7 @@ import type { Client } from "@waggle/client";
 import { expect, test } from "vitest";
 import { buildWithEngine } from "../../src/images/build-with-engine.ts";
 import { imagesOf } from "../../src/images/dockerfile-images.ts";
-import type { ImageShipment } from "../../src/images/engines.ts";
+import type { ImageShipContext } from "../../src/images/engines.ts";
 import { folderWith } from "../shipping.ts";
 
 const account = { auth: btoa("ada:secret") };
@@ -35,7 +35,7 @@ async function build(dockerfile_inline: string, host?: string, lines: object[] =
   };
   const api = { stream, request } as Client;
   await buildWithEngine(
-    { env: { DOCKER_CONFIG: context } } as unknown as ImageShipment,
+    { env: { DOCKER_CONFIG: context } } as unknown as ImageShipContext,
     { api, platform: "linux/amd64", mayShareLoopback: false, ...(host && { host }) },
     {
       build: { context, dockerfile_inline, args: { no_proxy: "mine" } },

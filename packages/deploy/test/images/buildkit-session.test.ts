@@ -17,7 +17,7 @@ const ACCOUNTS = [
 ];
 
 /** Returns the status of gRPC, the user and the secret. */
-async function ask(session: ClientHttp2Session, method: string, host: string) {
+async function callSession(session: ClientHttp2Session, method: string, host: string) {
   const call = session.request({ ":method": "POST", ":path": `/moby.filesync.v1.Auth/${method}` });
   let status: unknown;
   const note = (headers: IncomingHttpHeaders) => (status = headers["grpc-status"]);
@@ -40,14 +40,14 @@ test("a session gives BuildKit the login of each registry, leaves tokens to it, 
   onTestFinished(() => void server.close());
   const engine = { api: createClient({ socketPath }), platform: "", mayShareLoopback: false };
   await withSession(engine, ACCOUNTS, new AbortController().signal, async () => {
-    expect(await ask(session, "Credentials", "registry-1.docker.io")).toEqual([
+    expect(await callSession(session, "Credentials", "registry-1.docker.io")).toEqual([
       "0",
       "ada",
       password,
     ]);
-    expect(await ask(session, "Credentials", "a.test")).toEqual(["0", "", "token"]);
-    expect(await ask(session, "Credentials", "b.test")).toEqual(["0", "", ""]);
-    expect(await ask(session, "GetTokenAuthority", "b.test")).toEqual(["12", "", ""]);
+    expect(await callSession(session, "Credentials", "a.test")).toEqual(["0", "", "token"]);
+    expect(await callSession(session, "Credentials", "b.test")).toEqual(["0", "", ""]);
+    expect(await callSession(session, "GetTokenAuthority", "b.test")).toEqual(["12", "", ""]);
   });
   await expect.poll(() => session.destroyed, { timeout: 30_000 }).toBe(true);
 });

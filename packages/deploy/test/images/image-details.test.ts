@@ -1,6 +1,6 @@
 import { type Client, ClientError, type TaskSpecJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import type { ImageShipment } from "../../src/images/engines.ts";
+import type { ImageShipContext } from "../../src/images/engines.ts";
 import { ImageDetails } from "../../src/images/image-details.ts";
 import { createManager, digestOf } from "../shipping.ts";
 
@@ -32,7 +32,7 @@ function setup(running: Record<string, TaskSpecJson>, answers: object[] = [], dr
     },
     emit: ({ type }: { type: string }) => events.push(type),
     notify: (_: string, message: string) => events.push(message),
-  } as unknown as ImageShipment;
+  } as unknown as ImageShipContext;
   const images = new ImageDetails(new Map(Object.entries(running)));
   images.logins.set(Image, "login");
   const copy = async () => {

@@ -1,7 +1,7 @@
 import type { Client, StackPlanJson } from "@waggle/client";
 import { loadProject } from "@waggle/compose";
 import { expect, test } from "vitest";
-import { deploymentOf } from "../../src/deployment.ts";
+import { createDeployment } from "../../src/deployment.ts";
 import type { DeployEvent } from "../../src/events.ts";
 import { chooseNewPaths } from "../../src/volumes/new-paths.ts";
 import { folderWith } from "../shipping.ts";
@@ -17,7 +17,9 @@ test("nodes create no path that the file requires, or at which this machine has 
   const text = JSON.stringify({ name: "shop", services: { db: { image: "a", volumes: [mount] } } });
   const project = await loadProject({ directory: await folderWith({ "compose.yaml": text }) });
   const events: DeployEvent[] = [];
-  const deployment = deploymentOf({} as Client, "shop", { onEvent: (event) => events.push(event) });
+  const deployment = createDeployment({} as Client, "shop", {
+    onEvent: (event) => events.push(event),
+  });
   const NewPaths = ["missing", "kept", "required", "full", "file"].map((name) => `${here}/${name}`);
   const plan = { NewPaths, Data: [{ Name: NewPaths[0] }] } as unknown as StackPlanJson;
   expect(await chooseNewPaths(deployment, project, plan)).toEqual(NewPaths.slice(0, 2));

@@ -7,7 +7,7 @@ import { loadProject } from "@waggle/compose";
 import { translateProject } from "@waggle/compose/stack";
 import { extract } from "tar-stream";
 import { expect, onTestFinished, test } from "vitest";
-import { deploymentOf } from "../../src/deployment.ts";
+import { createDeployment } from "../../src/deployment.ts";
 import type { DeployEvent } from "../../src/events.ts";
 import { FolderReader } from "../../src/volumes/folder-reader.ts";
 import { VolumeSeeder } from "../../src/volumes/volume-seeder.ts";
@@ -31,7 +31,10 @@ async function setup(files: Record<string, string> = { "data/rows": "old" }) {
     waitForMove: (begun) => Promise.resolve(begun),
   };
   const client = { volumes, services } as unknown as Client;
-  const deployment = deploymentOf(client, "shop", { env, onEvent: (event) => events.push(event) });
+  const deployment = createDeployment(client, "shop", {
+    env,
+    onEvent: (event) => events.push(event),
+  });
   /** Plans with this place for the volume. `null`: the managers say nothing about data. */
   const plan = async (place: Partial<StackDataJson> | null = {}) => {
     const project = await loadProject({ directory });
@@ -160,6 +163,6 @@ test("a folder that this user may not read stops the deployment without an Engin
   const { data, deployment } = await setup();
   const reader = new FolderReader(data, deployment);
   const folder = { name: "a", path: data, shown: "./data", isNew: true, isFilled: true };
-  const survey = { bytes: 0, hasFiles: true, unreadable: data, fingerprint: "" };
-  await expect(reader.measure(folder, survey)).rejects.toThrow(/you may not read .*deploy as root/);
+  const scan = { bytes: 0, hasFiles: true, unreadable: data, fingerprint: "" };
+  await expect(reader.measure(folder, scan)).rejects.toThrow(/you may not read .*deploy as root/);
 });

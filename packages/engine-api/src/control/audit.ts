@@ -1,26 +1,26 @@
 import type { IncomingMessage } from "node:http";
 import { type Task, taskName } from "@waggle/swarm-state";
 import type { EngineApiError } from "../errors.ts";
-import { shortened } from "../history/swarm-event.ts";
+import { truncateForEvent } from "../history/swarm-event.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
 import { RECORDED_REFUSALS_MAX, RECORDED_REFUSALS_MS } from "../limits.ts";
 import type { EnginePorts } from "../ports.ts";
 import { controlOf, requireControl } from "./control.ts";
 
-type Audited = Pick<Exchange, "ports" | "caller" | "request">;
+type AuditContext = Pick<Exchange, "ports" | "caller" | "request">;
 
 /** Formats a request for the log. Omits the query, which can contain build arguments and other secrets. */
 function requestText({ method = "", url = "" }: IncomingMessage): string {
-  return shortened(`${method} ${url.replace(/\?.*/s, "").replace(/^\/v[\d.]+\//, "/")}`);
+  return truncateForEvent(`${method} ${url.replace(/\?.*/s, "").replace(/^\/v[\d.]+\//, "/")}`);
 }
 
-export function isChange({ method }: IncomingMessage): boolean {
+export function isMutatingRequest({ method }: IncomingMessage): boolean {
   return method !== "GET" && method !== "HEAD";
 }
 
 /** Records an audit event if possible. Without a leader the request continues, and its log line is the only record. */
 function tryToRecord(
-  { ports, request }: Audited,
+  { ports, request }: AuditContext,
   name: string,
   more?: Record<string, string>,
 ): void {
@@ -33,9 +33,9 @@ function tryToRecord(
 const recorded = new WeakSet<IncomingMessage>();
 
 /** Records an audit event for a request that may cause no event itself, such as a change in the Docker Engine. */
-export function recordRequest(exchange: Audited): void {
+export function recordRequest(exchange: AuditContext): void {
   const { caller, request } = exchange;
-  if (caller === undefined || !isChange(request) || recorded.has(request)) return;
+  if (caller === undefined || !isMutatingRequest(request) || recorded.has(request)) return;
   recorded.add(request);
   tryToRecord(exchange, "request");
 }
@@ -46,7 +46,7 @@ export function recordRequest(exchange: Audited): void {
  * @throws ControlError
  */
 export async function authorizeTaskAccess(
-  { ports, caller, request }: Audited,
+  { ports, caller, request }: AuditContext,
   name: "exec" | "copy",
   task: Task,
 ): Promise<void> {
@@ -70,7 +70,7 @@ export class RequestLog {
     this.#ports = ports;
   }
 
-  answered(exchange: Audited & Pick<Exchange, "response">, reply: Reply): void {
+  answered(exchange: AuditContext & Pick<Exchange, "response">, reply: Reply): void {
     const status = "status" in reply ? reply.status : exchange.response.statusCode;
     // The path of a create request does not identify the new object, so log its id.
     const { ID, Id } =
@@ -79,24 +79,24 @@ export class RequestLog {
   }
 
   /** Logs a failed request with only its status, because the error message can quote the body. */
-  failed(exchange: Audited, { status }: EngineApiError): void {
+  failed(exchange: AuditContext, { status }: EngineApiError): void {
     this.#write(exchange, { status });
   }
 
-  refused(exchange: Audited, { status, message }: EngineApiError): void {
+  refused(exchange: AuditContext, { status, message }: EngineApiError): void {
     const count = this.#count(exchange.caller?.name ?? "");
     if (count > RECORDED_REFUSALS_MAX) return;
     const notice =
       count < RECORDED_REFUSALS_MAX
         ? {}
         : { notice: "further refusals of this user are not recorded for up to a minute" };
-    const more = { reason: shortened(message), ...notice };
+    const more = { reason: truncateForEvent(message), ...notice };
     this.#write(exchange, { status, ...more });
     tryToRecord(exchange, "refuse", more);
   }
 
   #write(
-    { caller, request }: Audited,
+    { caller, request }: AuditContext,
     result: { readonly status: number } & Record<string, string | number | undefined>,
   ): void {
     this.#ports.logRequest?.({

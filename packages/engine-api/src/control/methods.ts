@@ -39,7 +39,7 @@ interface ReadContext<Request> {
 /** Removes from a result what the caller may not see. */
 export type ResultFilter<Request, Result> = (
   result: Result,
-  reading: ReadContext<Request>,
+  context: ReadContext<Request>,
 ) => Result | Promise<Result>;
 
 /**
@@ -71,12 +71,12 @@ function filtersOf<T>(annotationsOf: (object: T) => Annotations, hide: (object: 
     canAccessStack(caller, annotationsOf(object).labels[STACK_LABEL]) ? object : hide(object);
   const list = (
     objects: readonly T[],
-    reading: ReadContext<ObjectSelection | undefined>,
+    context: ReadContext<ObjectSelection | undefined>,
   ): readonly T[] => {
     // A filter must not confirm the value of a hidden label.
-    const wanted = new Map([["label", reading.request?.labels ?? []]]);
+    const wanted = new Map([["label", context.request?.labels ?? []]]);
     return objects
-      .map((object) => one(object, reading))
+      .map((object) => one(object, context))
       .filter((object) => matchesLabels(wanted, "label", annotationsOf(object).labels));
   };
   return { one, list };
@@ -90,7 +90,7 @@ const configs = filtersOf<Config>(({ spec }) => spec, redactFile);
 
 const none = (): Promise<readonly never[]> => Promise.resolve([]);
 
-const lacks = (feature: string) => (): Promise<never> =>
+const unsupported = (feature: string) => (): Promise<never> =>
   Promise.reject(unimplemented(`the control API of this swarm does not support ${feature}`));
 
 /** The table has every method of the control API. So a new method does not compile until it has a rule for roles. */
@@ -105,8 +105,8 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
     }),
   },
   updateCluster: { rule: "write" },
-  recordBackup: { rule: "write", fallback: lacks("records of backups") },
-  finishClusterUpgrade: { rule: "write", fallback: lacks("certificates") },
+  recordBackup: { rule: "write", fallback: unsupported("records of backups") },
+  finishClusterUpgrade: { rule: "write", fallback: unsupported("certificates") },
   listNodes: { rule: "public" },
   countNodes: { rule: "public", fallback: countNodes },
   getNode: { rule: "public" },
@@ -120,7 +120,7 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   createService: { rule: "write" },
   updateService: { rule: "write" },
   removeService: { rule: "write" },
-  rebalanceService: { rule: "write", fallback: lacks("rebalancing") },
+  rebalanceService: { rule: "write", fallback: unsupported("rebalancing") },
   listTasks: { rule: tasks.list },
   getTask: { rule: tasks.one },
   explain: {
@@ -130,31 +130,31 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
         ? result
         : redactExplanation(result);
     },
-    fallback: lacks("explanations"),
+    fallback: unsupported("explanations"),
   },
-  previewChange: { rule: "plan", fallback: lacks("plans") },
+  previewChange: { rule: "plan", fallback: unsupported("plans") },
 
   // Networks
   listNetworks: { rule: networks.list, fallback: none },
-  getNetwork: { rule: networks.one, fallback: lacks("networks") },
+  getNetwork: { rule: networks.one, fallback: unsupported("networks") },
   getNetworkWarnings: { rule: "public", fallback: none },
-  createNetwork: { rule: "write", fallback: lacks("networks") },
-  removeNetwork: { rule: "write", fallback: lacks("networks") },
-  createAttachment: { rule: "write", fallback: lacks("attachments") },
-  updateAttachment: { rule: "write", fallback: lacks("attachments") },
-  removeAttachment: { rule: "write", fallback: lacks("attachments") },
+  createNetwork: { rule: "write", fallback: unsupported("networks") },
+  removeNetwork: { rule: "write", fallback: unsupported("networks") },
+  createAttachment: { rule: "write", fallback: unsupported("attachments") },
+  updateAttachment: { rule: "write", fallback: unsupported("attachments") },
+  removeAttachment: { rule: "write", fallback: unsupported("attachments") },
 
   // Secrets and configs
   listSecrets: { rule: secrets.list, fallback: none },
-  getSecret: { rule: secrets.one, fallback: lacks("secrets") },
-  createSecret: { rule: "write", fallback: lacks("secrets") },
-  updateSecret: { rule: "write", fallback: lacks("secrets") },
-  removeSecret: { rule: "write", fallback: lacks("secrets") },
+  getSecret: { rule: secrets.one, fallback: unsupported("secrets") },
+  createSecret: { rule: "write", fallback: unsupported("secrets") },
+  updateSecret: { rule: "write", fallback: unsupported("secrets") },
+  removeSecret: { rule: "write", fallback: unsupported("secrets") },
   listConfigs: { rule: configs.list, fallback: none },
-  getConfig: { rule: configs.one, fallback: lacks("configs") },
-  createConfig: { rule: "write", fallback: lacks("configs") },
-  updateConfig: { rule: "write", fallback: lacks("configs") },
-  removeConfig: { rule: "write", fallback: lacks("configs") },
+  getConfig: { rule: configs.one, fallback: unsupported("configs") },
+  createConfig: { rule: "write", fallback: unsupported("configs") },
+  updateConfig: { rule: "write", fallback: unsupported("configs") },
+  removeConfig: { rule: "write", fallback: unsupported("configs") },
 
   // Stacks
   listStacks: {
@@ -164,36 +164,36 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
   },
   getStack: {
     rule: (stack, { caller }) => (canAccessStack(caller, stack.name) ? stack : redactStack(stack)),
-    fallback: lacks("stacks"),
+    fallback: unsupported("stacks"),
   },
   listDeployments: {
     rule: (all, { caller, request }) =>
       canAccessStack(caller, request) ? all : all.map(redactDeployment),
-    fallback: lacks("stacks"),
+    fallback: unsupported("stacks"),
   },
   explainStack: {
     rule: (result, { caller, request }) =>
       canAccessStack(caller, request) ? result : redactExplanation(result),
-    fallback: lacks("stacks"),
+    fallback: unsupported("stacks"),
   },
-  planStack: { rule: "plan", fallback: lacks("stacks") },
-  deployStack: { rule: "write", fallback: lacks("stacks") },
-  removeStack: { rule: "write", fallback: lacks("stacks") },
+  planStack: { rule: "plan", fallback: unsupported("stacks") },
+  deployStack: { rule: "write", fallback: unsupported("stacks") },
+  removeStack: { rule: "write", fallback: unsupported("stacks") },
 
   // Variables
   listVariables: { rule: "plan", fallback: none },
   listStacksWithVariables: { rule: "admin", fallback: none },
-  updateVariables: { rule: "write", fallback: lacks("stored variables") },
+  updateVariables: { rule: "write", fallback: unsupported("stored variables") },
 
   // Routes
   listRoutes: { rule: "public", fallback: none },
 
   // HTTPS
   listCertificates: { rule: "public", fallback: none },
-  getIssuers: { rule: "public", fallback: lacks("certificates of routes") },
-  setAcmeAuthority: { rule: "write", fallback: lacks("certificates of routes") },
-  unsetAcmeAuthority: { rule: "write", fallback: lacks("certificates of routes") },
-  renewCertificate: { rule: "write", fallback: lacks("certificates of routes") },
+  getIssuers: { rule: "public", fallback: unsupported("certificates of routes") },
+  setAcmeAuthority: { rule: "write", fallback: unsupported("certificates of routes") },
+  unsetAcmeAuthority: { rule: "write", fallback: unsupported("certificates of routes") },
+  renewCertificate: { rule: "write", fallback: unsupported("certificates of routes") },
 
   // Schedules
   listJobs: {
@@ -210,47 +210,47 @@ export const METHODS: { readonly [M in MethodName]: Method<M> } = {
       canAccessStack(caller, await findStackName(control, { kind: "service", id }))
         ? runs
         : runs.map(redactRun),
-    fallback: lacks("schedules"),
+    fallback: unsupported("schedules"),
   },
-  runJob: { rule: "write", fallback: lacks("schedules") },
+  runJob: { rule: "write", fallback: unsupported("schedules") },
 
   // One-off commands
-  createOneOff: { rule: "write", fallback: lacks("one-off commands") },
-  renewOneOff: { rule: "write", fallback: lacks("one-off commands") },
-  removeOneOff: { rule: "write", fallback: lacks("one-off commands") },
+  createOneOff: { rule: "write", fallback: unsupported("one-off commands") },
+  renewOneOff: { rule: "write", fallback: unsupported("one-off commands") },
+  removeOneOff: { rule: "write", fallback: unsupported("one-off commands") },
 
   // Volumes
   listVolumes: { rule: "public", fallback: none },
-  getVolume: { rule: "public", fallback: lacks("pinned volumes") },
-  moveVolume: { rule: "write", fallback: lacks("pinned volumes") },
-  releaseVolume: { rule: "write", fallback: lacks("pinned volumes") },
-  failoverVolume: { rule: "write", fallback: lacks("standby copies") },
-  getVolumeHistory: { rule: "public", fallback: lacks("points in time") },
-  restoreVolume: { rule: "write", fallback: lacks("points in time") },
-  removeVolume: { rule: "write", fallback: lacks("pinned volumes") },
+  getVolume: { rule: "public", fallback: unsupported("pinned volumes") },
+  moveVolume: { rule: "write", fallback: unsupported("pinned volumes") },
+  releaseVolume: { rule: "write", fallback: unsupported("pinned volumes") },
+  failoverVolume: { rule: "write", fallback: unsupported("standby copies") },
+  getVolumeHistory: { rule: "public", fallback: unsupported("points in time") },
+  restoreVolume: { rule: "write", fallback: unsupported("points in time") },
+  removeVolume: { rule: "write", fallback: unsupported("pinned volumes") },
 
   // Users
   listUsers: { rule: "admin", fallback: none },
-  createUser: { rule: "write", fallback: lacks("users") },
-  updateUser: { rule: "write", fallback: lacks("users") },
-  inviteUser: { rule: "write", fallback: lacks("users") },
-  acceptInvitation: { rule: "admin", fallback: lacks("users") },
-  removeUser: { rule: "write", fallback: lacks("users") },
-  readAs: { rule: "admin", fallback: lacks("users") },
-  writeAs: { rule: "admin", fallback: lacks("users") },
-  recordAction: { rule: "write", fallback: lacks("users") },
+  createUser: { rule: "write", fallback: unsupported("users") },
+  updateUser: { rule: "write", fallback: unsupported("users") },
+  inviteUser: { rule: "write", fallback: unsupported("users") },
+  acceptInvitation: { rule: "admin", fallback: unsupported("users") },
+  removeUser: { rule: "write", fallback: unsupported("users") },
+  readAs: { rule: "admin", fallback: unsupported("users") },
+  writeAs: { rule: "admin", fallback: unsupported("users") },
+  recordAction: { rule: "write", fallback: unsupported("users") },
 
   // Alerts
-  getAlerts: { rule: "admin", fallback: lacks("alerts") },
-  setAlerts: { rule: "write", fallback: lacks("alerts") },
-  removeAlerts: { rule: "write", fallback: lacks("alerts") },
-  testAlerts: { rule: "write", fallback: lacks("alerts") },
+  getAlerts: { rule: "admin", fallback: unsupported("alerts") },
+  setAlerts: { rule: "write", fallback: unsupported("alerts") },
+  removeAlerts: { rule: "write", fallback: unsupported("alerts") },
+  testAlerts: { rule: "write", fallback: unsupported("alerts") },
 
   // Artifacts
-  createArtifact: { rule: "write", fallback: lacks("artifacts") },
-  updateArtifact: { rule: "write", fallback: lacks("artifacts") },
-  keepArtifact: { rule: "write", fallback: lacks("artifacts") },
-  shareArtifact: { rule: "write", fallback: lacks("users") },
+  createArtifact: { rule: "write", fallback: unsupported("artifacts") },
+  updateArtifact: { rule: "write", fallback: unsupported("artifacts") },
+  keepArtifact: { rule: "write", fallback: unsupported("artifacts") },
+  shareArtifact: { rule: "write", fallback: unsupported("users") },
 };
 
 async function findStackName(

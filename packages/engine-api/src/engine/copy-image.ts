@@ -32,32 +32,33 @@ interface EngineImage {
 }
 
 /** Stores the image as an artifact. */
-export async function copyImage(copying: CopyImageOptions): Promise<ImageCopy> {
-  const { engine, image } = copying;
+export async function copyImage(options: CopyImageOptions): Promise<ImageCopy> {
+  const { engine, image } = options;
   const ports = { engine: () => engine };
   const tag = image.replace(/.*:/, "");
   const has = async (name: string): Promise<boolean> =>
     (await queryEngine(ports, { path: `/images/${name}/json` })) !== undefined;
   // A failed copy leaves the image with the `pulled` marker tag. Without that tag, an existing image is the user's, and gets no marker.
-  const isOfUser = (await has(image)) && !(await has(`${IMAGE_MARKER_REPOSITORIES.pulled}:${tag}`));
-  await pull(copying);
+  const isUserImage =
+    (await has(image)) && !(await has(`${IMAGE_MARKER_REPOSITORIES.pulled}:${tag}`));
+  await pull(options);
   let mark = IMAGE_MARKER_REPOSITORIES.pulled;
   try {
-    const answer = await send(copying, "GET", `/images/${image}/json`);
+    const answer = await send(options, "GET", `/images/${image}/json`);
     const found = JSON.parse(await readResponseText(answer.setEncoding("utf8"))) as EngineImage;
-    if (!found.Architecture) incomplete();
-    const digest = await storeExport(copying, found);
+    if (!found.Architecture) throwIncompleteExport();
+    const digest = await storeExport(options, found);
     mark = IMAGE_MARKER_REPOSITORIES.copied;
     return { image, digest, architecture: found.Architecture };
   } finally {
     const path = `/images/${image}/tag?repo=${mark}&tag=${tag}`;
-    if (!isOfUser) await queryEngine(ports, { method: "POST", path });
+    if (!isUserImage) await queryEngine(ports, { method: "POST", path });
   }
 }
 
-async function pull(copying: CopyImageOptions): Promise<void> {
-  const path = `/images/create?fromImage=${encodeURIComponent(copying.image)}`;
-  const input = await send(copying, "POST", path, { "x-registry-auth": copying.registryAuth });
+async function pull(options: CopyImageOptions): Promise<void> {
+  const path = `/images/create?fromImage=${encodeURIComponent(options.image)}`;
+  const input = await send(options, "POST", path, { "x-registry-auth": options.registryAuth });
   for await (const line of createInterface({ input, crlfDelay: Infinity })) {
     const { error } = JSON.parse(line || "{}") as { error?: string };
     if (error !== undefined) throw new EngineApiError(500, error);
@@ -65,15 +66,15 @@ async function pull(copying: CopyImageOptions): Promise<void> {
 }
 
 /** Uploads the image's blobs to the image store, and returns the manifest digest. */
-async function storeExport(copying: CopyImageOptions, { RootFS }: EngineImage): Promise<string> {
-  const { store } = copying;
+async function storeExport(options: CopyImageOptions, { RootFS }: EngineImage): Promise<string> {
+  const { store } = options;
   const files = new Map<string, BlobReference>();
   const links = new Map<string, string>();
   let listed: { Config: string; Layers: string[] } | undefined;
   const upload = async (blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> => {
     if ((await store.missing([blob.digest])).length > 0) await store.upload(blob, content);
   };
-  for await (const { name, size, linkname, content } of readImageExport(copying)) {
+  for await (const { name, size, linkname, content } of readImageExport(options)) {
     const digest = name.replace("blobs/sha256/", "sha256:");
     if (name === "manifest.json")
       [listed] = JSON.parse(await readResponseText(textOf(content))) as [typeof listed];
@@ -84,14 +85,14 @@ async function storeExport(copying: CopyImageOptions, { RootFS }: EngineImage): 
     } else files.set(name, await measure(content));
   }
   const [config, ...layers] = [listed?.Config ?? "", ...(listed?.Layers ?? [])].map(
-    (name) => files.get(links.get(name) ?? name) ?? incomplete(),
+    (name) => files.get(links.get(name) ?? name) ?? throwIncompleteExport(),
   );
-  if (layers.length !== (RootFS.Layers ?? []).length) incomplete();
+  if (layers.length !== (RootFS.Layers ?? []).length) throwIncompleteExport();
   // Before Docker Engine 25, file names in an export contain no digests. An upload needs its digest in advance, so the first export computes the digests and a second one supplies the data.
   const missing = new Set(
-    await store.missing([config ?? incomplete(), ...layers].map(({ digest }) => digest)),
+    await store.missing([config ?? throwIncompleteExport(), ...layers].map(({ digest }) => digest)),
   );
-  for await (const { name, content } of missing.size === 0 ? [] : readImageExport(copying)) {
+  for await (const { name, content } of missing.size === 0 ? [] : readImageExport(options)) {
     const blob = files.get(name);
     if (blob !== undefined && missing.delete(blob.digest)) await store.upload(blob, content);
   }
@@ -120,8 +121,8 @@ interface ExportedFile {
 }
 
 /** The files of `docker save`. Content that the caller does not read is skipped. */
-async function* readImageExport(copying: CopyImageOptions): AsyncGenerator<ExportedFile> {
-  const answer = await send(copying, "GET", `/images/${copying.image}/get`);
+async function* readImageExport(options: CopyImageOptions): AsyncGenerator<ExportedFile> {
+  const answer = await send(options, "GET", `/images/${options.image}/get`);
   const parser = extract();
   answer.on("error", (error) => parser.destroy(error)).pipe(parser);
   try {
@@ -148,7 +149,7 @@ async function measure(content: AsyncIterable<Buffer> | Buffer[]): Promise<BlobR
   return { digest: `sha256:${hash.digest("hex")}`, size };
 }
 
-function incomplete(): never {
+function throwIncompleteExport(): never {
   throw new EngineApiError(500, "the Docker Engine has exported only a part of the image");
 }
 

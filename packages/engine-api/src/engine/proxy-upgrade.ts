@@ -26,21 +26,23 @@ export function proxyUpgrade(
     upgrade: request.headers.upgrade ?? "",
   };
   return new Promise((resolve, reject) => {
-    const passed = requestEngine(engine, { method, path, headers });
+    const engineRequest = requestEngine(engine, { method, path, headers });
     const fail = (error: unknown): void => reject(engineFailure(error));
-    const abandon = (): void => void passed.destroy();
+    const abandon = (): void => void engineRequest.destroy();
     client.once("close", abandon);
-    passed.on("error", fail);
-    passed.on("response", (answer) => resolve(proxyResponse(answer, response)));
-    passed.on("upgrade", (answer, socket, head) => {
+    engineRequest.on("error", fail);
+    engineRequest.on("response", (engineResponse) =>
+      resolve(proxyResponse(engineResponse, response)),
+    );
+    engineRequest.on("upgrade", (engineResponse, socket, head) => {
       client.off("close", abandon);
       releaseConnection(response, client);
-      client.write(upgradeResponseHead(answer));
+      client.write(upgradeResponseHead(engineResponse));
       client.write(head);
       connect(client, socket);
       resolve({ type: "handled" });
     });
-    pipeline(readUpgradeBody(request, client), passed).catch(fail);
+    pipeline(readUpgradeBody(request, client), engineRequest).catch(fail);
   });
 }
 

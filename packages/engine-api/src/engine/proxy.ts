@@ -11,7 +11,7 @@ export interface ProxyOverrides {
   readonly body?: Uint8Array | undefined;
   readonly path?: string | undefined;
   /** Returns the body of the response. */
-  readonly rewrite?: (answer: IncomingMessage) => AsyncIterable<string>;
+  readonly rewrite?: (engineResponse: IncomingMessage) => AsyncIterable<string>;
 }
 
 /**
@@ -23,16 +23,16 @@ export async function proxyRequest(
   { request, response }: Pick<Exchange, "request" | "response">,
   { body, path = request.url, rewrite }: ProxyOverrides = {},
 ): Promise<Reply> {
-  const passed = requestEngine(engine, {
+  const engineRequest = requestEngine(engine, {
     method: request.method,
     path,
     headers: requestHeaders(request),
   });
   // If the client disconnects, end its request too, e.g. a stream of logs.
-  response.on("close", () => passed.destroy());
-  if (body === undefined && hasBody(request)) request.pipe(passed);
-  else passed.end(body);
-  return proxyResponse(await requireAnswer(passed), response, rewrite);
+  response.on("close", () => engineRequest.destroy());
+  if (body === undefined && hasBody(request)) request.pipe(engineRequest);
+  else engineRequest.end(body);
+  return proxyResponse(await requireEngineResponse(engineRequest), response, rewrite);
 }
 
 /**
@@ -51,29 +51,33 @@ export function proxyModifiedRequest(
     "content-type": "application/json",
     "content-length": bytes.length,
   };
-  return requireAnswer(requestEngine(engine, { method: request.method, path, headers }).end(bytes));
+  return requireEngineResponse(
+    requestEngine(engine, { method: request.method, path, headers }).end(bytes),
+  );
 }
 
-function requireAnswer(passed: ClientRequest): Promise<IncomingMessage> {
-  return awaitResponse(passed).catch((error: unknown) => Promise.reject(engineFailure(error)));
+function requireEngineResponse(engineRequest: ClientRequest): Promise<IncomingMessage> {
+  return awaitResponse(engineRequest).catch((error: unknown) =>
+    Promise.reject(engineFailure(error)),
+  );
 }
 
 /** Streams a response of the Engine to the client. If it breaks off, the client's connection is closed as well. */
 export function proxyResponse(
-  answer: IncomingMessage,
+  engineResponse: IncomingMessage,
   response: ServerResponse,
   rewrite?: ProxyOverrides["rewrite"],
 ): Reply {
   for (const name of response.getHeaderNames()) response.removeHeader(name);
   // Node 20 loses all but the last value of a repeated header that is given to `writeHead`.
-  for (const [name, value] of responseHeaders(answer))
+  for (const [name, value] of responseHeaders(engineResponse))
     if (rewrite === undefined || name.toLowerCase() !== "content-length")
       response.appendHeader(name, value);
-  response.writeHead(answer.statusCode ?? 502, answer.statusMessage);
+  response.writeHead(engineResponse.statusCode ?? 502, engineResponse.statusMessage);
   // Send the headers now: clients wait for them even if the stream has no data yet.
   response.flushHeaders();
-  answer.on("error", () => response.destroy());
-  if (rewrite === undefined) answer.pipe(response);
-  else pipeline(rewrite(answer), response).catch(() => answer.destroy());
+  engineResponse.on("error", () => response.destroy());
+  if (rewrite === undefined) engineResponse.pipe(response);
+  else pipeline(rewrite(engineResponse), response).catch(() => engineResponse.destroy());
   return { type: "handled" };
 }

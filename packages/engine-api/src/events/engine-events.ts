@@ -29,17 +29,17 @@ export async function openEngineEvents(
   exchange: Exchange,
   { sinceUs, untilUs, signal }: EventRequest & { readonly signal: AbortSignal },
 ): Promise<EngineEvents> {
-  const ask = (times: Record<string, string>): Promise<AsyncIterable<string>> =>
-    askForEvents(engine, exchange, { times, signal });
+  const openRange = (times: Record<string, string>): Promise<AsyncIterable<string>> =>
+    requestEvents(engine, exchange, { times, signal });
   const cutUs = (Math.floor(exchange.ports.now()) - 1) * 1_000;
   const hasPast = (sinceUs ?? untilUs) !== undefined && (sinceUs ?? 0) <= cutUs;
   const isAllPast = untilUs !== undefined && untilUs <= cutUs;
   try {
-    if (!hasPast) return { past: [], coming: await ask({}) };
-    if (isAllPast) return { past: await readPast(await ask({})) };
+    if (!hasPast) return { past: [], coming: await openRange({}) };
+    if (isAllPast) return { past: await readPast(await openRange({})) };
     const cut = `${Math.floor(cutUs / 1e6)}.${String(cutUs % 1e6).padStart(6, "0")}`;
-    const past = await readPast(await ask({ until: `${cut}000` }));
-    return { past, coming: await ask({ since: `${cut}001` }) };
+    const past = await readPast(await openRange({ until: `${cut}000` }));
+    return { past, coming: await openRange({ since: `${cut}001` }) };
   } catch (cause) {
     throw new EngineApiError(
       503,
@@ -50,7 +50,7 @@ export async function openEngineEvents(
 }
 
 /** Repeats the client's request with other times. */
-async function askForEvents(
+async function requestEvents(
   engine: LocalEngine,
   { ports, request, query }: Exchange,
   { times, signal }: { readonly times: Record<string, string>; readonly signal: AbortSignal },

@@ -1,5 +1,9 @@
 import type { Exchange, Reply } from "../http/exchange.ts";
-import { createStreamWriter, signalOf, type StreamWriter } from "../http/stream-writer.ts";
+import {
+  createStreamWriter,
+  abortSignalOnClose,
+  type StreamWriter,
+} from "../http/stream-writer.ts";
 import type { TimeSlicer } from "../http/time-slicer.ts";
 import type { EventsPort } from "../ports.ts";
 import { openEngineEvents } from "./engine-events.ts";
@@ -12,7 +16,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The dependencies of an event stream. */
 export interface EventSource extends EventsPort {
   readonly request: EventRequest;
-  readonly turns: TimeSlicer;
+  readonly timeSlicer: TimeSlicer;
 }
 
 /**
@@ -23,7 +27,7 @@ export interface EventSource extends EventsPort {
 export async function streamEvents(exchange: Exchange, source: EventSource): Promise<Reply> {
   const { response, ports } = exchange;
   const { request, history } = source;
-  const signal = signalOf(response);
+  const signal = abortSignalOnClose(response);
   if (signal.aborted) return { type: "handled" };
   const reader = new EventReader(history, request, exchange.caller);
   const engine = request.wantsLocal ? ports.engine?.() : undefined;
@@ -49,16 +53,16 @@ interface Stream extends EventSource {
   readonly now: () => number;
 }
 
-async function writeAvailable({ reader, writer, turns, signal }: Stream): Promise<void> {
+async function writeAvailable({ reader, writer, timeSlicer, signal }: Stream): Promise<void> {
   for (let lines = reader.next(); lines !== undefined; lines = reader.next()) {
     if (lines !== "") await writer.write(Buffer.from(lines));
-    await turns.pause();
+    await timeSlicer.pause();
     signal.throwIfAborted();
   }
 }
 
 async function follow(stream: Stream): Promise<void> {
-  const { reader, history, request, writer, turns, signal } = stream;
+  const { reader, history, request, writer, timeSlicer, signal } = stream;
   while (!reader.isPastUntil) {
     signal.throwIfAborted();
     if (history.isClosed) throw new Error("the manager has stopped");
@@ -67,7 +71,7 @@ async function follow(stream: Stream): Promise<void> {
     const leftMs = (request.untilUs ?? Infinity) / 1_000 - stream.now();
     if (leftMs < 0) break;
     if (history.latestUs === seenUs) await nextChange(stream, leftMs);
-    await turns.pause();
+    await timeSlicer.pause();
   }
   // A follower may not have applied all changes before `until` yet.
   const isComplete =

@@ -2,7 +2,7 @@ import type { StreamPosition, Task, TerminalSize } from "@waggle/swarm-state";
 import { withResolvers } from "@waggle/swarm-state/internal";
 import { EngineApiError, toApiError, unimplemented } from "../errors.ts";
 import type { Exchange, HandledReply } from "../http/exchange.ts";
-import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { ATTACH_FRAME_BYTES_MAX, ATTACH_HEARTBEAT_MS } from "../limits.ts";
 import { encodeFrame } from "../logs/encode-lines.ts";
 import { accessTask } from "../lookups/tasks.ts";
@@ -23,7 +23,7 @@ export async function attachClient(exchange: Exchange, task: Task): Promise<Hand
   const { ports, upgrade, query } = exchange;
   if (upgrade === undefined)
     throw new EngineApiError(400, "the request must upgrade its connection");
-  const access = await accessTask(ports, task, signalOf(upgrade));
+  const access = await accessTask(ports, task, abortSignalOnClose(upgrade));
   const opened = withResolvers<AsyncIterable<Uint8Array>>();
   async function* input(): AsyncGenerator<Uint8Array> {
     yield* await opened.promise;

@@ -2,7 +2,7 @@ import { type Duplex, PassThrough, Readable, type Writable } from "node:stream";
 import type { Exec, ExecOutput } from "@waggle/swarm-state";
 import { toApiError } from "../errors.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
-import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { releaseConnection } from "../http/upgrade-response.ts";
 import { escapeControlsInLines } from "../json/escape-controls.ts";
 import { EXEC_CLIENT_CHECK_MS } from "../limits.ts";
@@ -87,7 +87,7 @@ export function openClientStreams(
   contentType: string,
 ): ClientStreams {
   const output = upgrade ?? response;
-  const signal = signalOf(output);
+  const signal = abortSignalOnClose(output);
   if (upgrade === undefined) {
     response.writeHead(200, { "Content-Type": contentType }).flushHeaders();
     return { input: Readable.from([]), output, signal, end: () => void response.end() };

@@ -4,7 +4,7 @@ import { EngineApiError } from "../errors.ts";
 import { streamBody } from "../http/body.ts";
 import { empty, type Exchange, type Reply } from "../http/exchange.ts";
 import { booleanParameter } from "../http/query.ts";
-import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { toTime } from "../json/times.ts";
 import { ARCHIVE_HELD_BYTES } from "../limits.ts";
 import { accessTask, taskHandler } from "../lookups/tasks.ts";
@@ -55,7 +55,7 @@ async function write(exchange: Exchange, task: Task): Promise<Reply> {
 
 /** Opens access to the task until the client disconnects. */
 async function open(exchange: Exchange, task: Task): Promise<TaskAccess> {
-  const signal = signalOf(exchange.response);
+  const signal = abortSignalOnClose(exchange.response);
   await authorizeTaskAccess(exchange, "copy", task);
   return accessTask(exchange.ports, task, signal);
 }

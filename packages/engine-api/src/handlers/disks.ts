@@ -21,8 +21,8 @@ async function listDisks({
   query,
 }: ExchangeFor<"listDisks">): Promise<ReplyFor<"listDisks">> {
   const control = requireControl(ports);
-  const ask = ports.disks?.bind(ports);
-  if (ask === undefined) throw unimplemented("this node does not measure disks");
+  const fetchDiskReport = ports.disks?.bind(ports);
+  if (fetchDiskReport === undefined) throw unimplemented("this node does not measure disks");
   const name = query.get("node") ?? "";
   const nodes = await control.listNodes(
     name === "" ? {} : { idPrefixes: [await findId(control, "node", name)] },
@@ -36,7 +36,7 @@ async function listDisks({
     const empty = { ID: node.id, Hostname: hostnameOf(node), Disks: [], Uses: [], Warnings: [] };
     if (node.status.state === "down") return { ...empty, Error: "it is down" };
     try {
-      const report = await ask(node);
+      const report = await fetchDiskReport(node);
       const uses = isRestricted(caller) ? withoutNames(report.uses) : report.uses;
       return { ...empty, ...writeReport({ ...report, uses }) };
     } catch (error) {

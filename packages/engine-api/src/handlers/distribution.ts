@@ -51,9 +51,12 @@ async function* withoutErrorText(answer: IncomingMessage): AsyncGenerator<string
 async function isOnlyHere(ports: EnginePorts, image: string): Promise<boolean> {
   const nodes = (await ports.control()?.listNodes()) ?? [];
   const executor = executorFor(image);
-  const able = nodes.filter(({ node }) => node.description?.engine.executors.includes(executor));
+  const capableNodes = nodes.filter(({ node }) =>
+    node.description?.engine.executors.includes(executor),
+  );
   return (
-    able.length === 1 && (await queryEngine(ports, { path: `/images/${image}/json` })) !== undefined
+    capableNodes.length === 1 &&
+    (await queryEngine(ports, { path: `/images/${image}/json` })) !== undefined
   );
 }
 

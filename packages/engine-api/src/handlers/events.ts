@@ -10,7 +10,7 @@ import type { Router } from "../server/router.ts";
 
 /** Events of the swarm, on managers, and those of the node's Docker Engine. */
 export function addEventHandlers(router: Router): void {
-  const turns = createTimeSlicer(EVENT_TURN_MS);
+  const timeSlicer = createTimeSlicer(EVENT_TURN_MS);
   router.on("GET", "/events", "read", (exchange) => {
     const { ports } = exchange;
     const request = readEventRequest(exchange.query);
@@ -19,7 +19,7 @@ export function addEventHandlers(router: Router): void {
       return proxyEvents(exchange);
     }
     const port = ports.events?.();
-    if (port !== undefined) return streamEvents(exchange, { ...port, request, turns });
+    if (port !== undefined) return streamEvents(exchange, { ...port, request, timeSlicer });
     if (request.wantsLocal && ports.engine?.() !== undefined) return proxyEvents(exchange);
     // There is no event source. Fail, or the client would wait forever.
     requireControl(ports);

@@ -11,24 +11,25 @@ import { logParameters, stream } from "./logs.ts";
 export function addLocalTaskHandlers(router: Router): void {
   router.serve(endpoints.listLocalTasks, "admin", (exchange) => {
     const name = exchange.query.get("name");
-    const tasks = portOf(exchange).tasks();
+    const tasks = requireLocalTasks(exchange).tasks();
     return listOf(name === null ? tasks : tasksCalled(tasks, name), writeLocalTask);
   });
   router.serve(endpoints.getLocalTaskLogs, "admin", (exchange) => {
     const options = logParameters(exchange.query);
-    const port = portOf(exchange);
+    const port = requireLocalTasks(exchange);
     const name = exchange.params.id;
     const tasks = tasksCalled(port.tasks(), name);
     const [first] = tasks;
     if (first === undefined) throw new EngineApiError(404, `this node has no task of ${name}`);
-    const later = (): Promise<readonly Task[]> => Promise.resolve(tasksCalled(port.tasks(), name));
+    const listCurrentTasks = (): Promise<readonly Task[]> =>
+      Promise.resolve(tasksCalled(port.tasks(), name));
     const isService = first.service.name === name || first.serviceId.startsWith(name);
-    const source = { tasks, later: isService ? later : undefined };
+    const source = { tasks, listCurrentTasks: isService ? listCurrentTasks : undefined };
     return stream(exchange, { ...options, tty: first.spec.container.tty }, source, port);
   });
 }
 
-function portOf({ ports }: Exchange): LocalTasksPort {
+function requireLocalTasks({ ports }: Exchange): LocalTasksPort {
   const port = ports.localTasks?.();
   if (port !== undefined) return port;
   throw new EngineApiError(503, ports.swarm.status().error || "This node is not part of a swarm.");

@@ -9,7 +9,7 @@ import { EngineApiError, messageOf } from "../errors.ts";
 import type { ExchangeFor, ReplyFor } from "../http/endpoint-handler.ts";
 import { json } from "../http/exchange.ts";
 import { booleanParameter, timeParameter } from "../http/query.ts";
-import { signalOf } from "../http/stream-writer.ts";
+import { abortSignalOnClose } from "../http/stream-writer.ts";
 import { LOG_ALL_NODES_MAX } from "../limits.ts";
 import { SearchResultWriter } from "../logs/search-result-writer.ts";
 import { openNodeLogs, searchNodes } from "../logs/node-search.ts";
@@ -37,16 +37,18 @@ async function searchLogs({
   if (stack !== undefined) requireOwnStack(caller, "read the logs of", stack);
   const control = requireControl(ports);
   const createdAfterMs = ports.now();
-  const present = (await selectTasks(control, wanted)) ?? [];
-  for (const task of present) requireOwnService(caller, "read the logs of", task.service);
+  const initialTasks = (await selectTasks(control, wanted)) ?? [];
+  for (const task of initialTasks) requireOwnService(caller, "read the logs of", task.service);
 
   const readsTasks = follow || text === undefined;
-  const except = readsTasks ? { taskIds: present.map(({ id }) => id), createdAfterMs } : undefined;
+  const except = readsTasks
+    ? { taskIds: initialTasks.map(({ id }) => id), createdAfterMs }
+    : undefined;
   const search = { ...wanted, except };
   const output = new SearchResultWriter(search);
   const nodes = await listNodes(control);
   output.learnNames(nodes);
-  const later = async (): Promise<readonly Task[] | undefined> => {
+  const listCurrentTasks = async (): Promise<readonly Task[] | undefined> => {
     const tasks = await selectTasks(control, wanted);
     const ids = (tasks ?? [])
       .map(({ nodeId }) => nodeId)
@@ -56,11 +58,14 @@ async function searchLogs({
   };
 
   response.writeHead(200, { "Content-Type": "application/x-ndjson" }).flushHeaders();
-  const reader = { port: ports.logs, output, signal: signalOf(response) };
-  const others = await searchNodes(nodesToAsk(nodes, present, wanted), search, reader);
+  const reader = { port: ports.logs, output, signal: abortSignalOnClose(response) };
+  const others = await searchNodes(nodesToQuery(nodes, initialTasks, wanted), search, reader);
   const options = { stdout: true, stderr: true, follow, tail, sinceMs, text };
-  const isOneTask = present.some(({ id }) => id === query.get("names"));
-  const source = { tasks: readsTasks ? present : [], later: isOneTask ? undefined : later };
+  const isOneTask = initialTasks.some(({ id }) => id === query.get("names"));
+  const source = {
+    tasks: readsTasks ? initialTasks : [],
+    listCurrentTasks: isOneTask ? undefined : listCurrentTasks,
+  };
   await writeLogs(response, ports.logs, options, { ...source, others, output });
   response.end();
   return { type: "handled" };
@@ -112,7 +117,7 @@ async function selectTasks(
 }
 
 /** Selects the nodes to query. Any node may have retained logs, but in a large swarm only a search by time or text is worth querying all. */
-function nodesToAsk(
+function nodesToQuery(
   nodes: readonly Node[],
   tasks: readonly Task[],
   { tail, text, sinceMs }: LogSearch,

@@ -21,20 +21,21 @@ export function addLogHandlers(router: Router): void {
     requireOwnService(exchange.caller, "read the logs of", service.spec);
     const control = requireControl(exchange.ports);
     const { tty } = service.spec.task.container;
-    const present = (): Promise<readonly Task[]> => control.listTasks({ serviceIds: [service.id] });
-    const later = async (): Promise<readonly Task[] | undefined> => {
-      const tasks = await present();
-      const isThere = await findById(service.id, (id) => control.getService(id));
-      return isThere === undefined ? undefined : tasks;
+    const listTasks = (): Promise<readonly Task[]> =>
+      control.listTasks({ serviceIds: [service.id] });
+    const listCurrentTasks = async (): Promise<readonly Task[] | undefined> => {
+      const tasks = await listTasks();
+      const exists = await findById(service.id, (id) => control.getService(id));
+      return exists === undefined ? undefined : tasks;
     };
-    return stream(exchange, { ...options, tty }, { tasks: await present(), later });
+    return stream(exchange, { ...options, tty }, { tasks: await listTasks(), listCurrentTasks });
   });
   router.on("GET", "/tasks/:id/logs", "deploy", async (exchange) => {
     const options = logParameters(exchange.query);
     const task = await findTask(exchange);
     requireOwnService(exchange.caller, "read the logs of", task.service);
     const { tty } = task.spec.container;
-    return stream(exchange, { ...options, tty }, { tasks: [task], later: undefined });
+    return stream(exchange, { ...options, tty }, { tasks: [task], listCurrentTasks: undefined });
   });
   router.serve(endpoints.getStackLogs, "deploy", streamStack);
 }
@@ -48,12 +49,12 @@ async function streamStack(
   requireOwnStack(exchange.caller, "read the logs of", name);
   const control = requireControl(exchange.ports);
   const selection = { labels: [`${STACK_LABEL}=${name}`] };
-  const present = async (): Promise<readonly Task[] | undefined> => {
+  const listTasks = async (): Promise<readonly Task[] | undefined> => {
     const tasks = await control.listTasks(selection);
-    const isThere = tasks.length > 0 || (await control.listServices(selection)).length > 0;
-    return isThere ? tasks : undefined;
+    const exists = tasks.length > 0 || (await control.listServices(selection)).length > 0;
+    return exists ? tasks : undefined;
   };
-  const first = await present();
+  const first = await listTasks();
   if (first === undefined) throw new EngineApiError(404, `stack ${name} has no services`);
   const leftOut = new Set(
     first.length > STACK_LOG_TASKS_MAX ? first.filter(hasEnded).map(({ id }) => id) : [],
@@ -63,9 +64,13 @@ async function streamStack(
       400,
       `stack ${name} has more than ${STACK_LOG_TASKS_MAX} tasks: read the logs of one service`,
     );
-  const isRead = ({ id }: Task): boolean => !leftOut.has(id);
-  const later = async () => (await present())?.filter(isRead);
-  return stream(exchange, { ...options, tty: false }, { tasks: first.filter(isRead), later });
+  const isIncluded = ({ id }: Task): boolean => !leftOut.has(id);
+  const listCurrentTasks = async () => (await listTasks())?.filter(isIncluded);
+  return stream(
+    exchange,
+    { ...options, tty: false },
+    { tasks: first.filter(isIncluded), listCurrentTasks },
+  );
 }
 
 export function logParameters(query: URLSearchParams): Omit<LogStreamOptions, "tty"> {

@@ -12,23 +12,23 @@ import type { Router } from "../server/router.ts";
 /** Scheduled jobs. Not part of Docker's API. `:id` names a service. */
 export function addScheduleHandlers(router: Router): void {
   router.serve(endpoints.listJobs, "read", async ({ ports }) =>
-    listOf(await requireControl(ports).listJobs(), writeJob),
+    listOf(await requireControl(ports).listJobs(), toJobJson),
   );
   router.serve(endpoints.listJobRuns, "read", async ({ ports, params }) => {
     const control = requireControl(ports);
     const id = await findId(control, "service", params.id);
-    return listOf(await control.listRuns(id), writeRun);
+    return listOf(await control.listRuns(id), toJobRunJson);
   });
   router.serve(endpoints.runJob, "deploy", async ({ ports, params, query }) => {
     const control = requireControl(ports);
     const replace = strictBooleanParameter(query, "replace");
     const id = await findId(control, "service", params.id);
     const run = await control.runJob({ id, replace });
-    return json(writeRun({ run, message: "", taskIds: [] }));
+    return json(toJobRunJson({ run, message: "", taskIds: [] }));
   });
 }
 
-function writeJob(job: JobView): JobJson {
+function toJobJson(job: JobView): JobJson {
   const { spec, nextAtMs, lastRun, lastSuccessAtMs } = job;
   return {
     ID: job.id,
@@ -43,12 +43,12 @@ function writeJob(job: JobView): JobJson {
       DeadlineMs: spec.deadlineMs,
     },
     NextRunAt: toOptionalTime(nextAtMs),
-    LastRun: lastRun && writeRun(lastRun),
+    LastRun: lastRun && toJobRunJson(lastRun),
     LastSuccessAt: toOptionalTime(lastSuccessAtMs),
   };
 }
 
-function writeRun({ run, message, taskIds }: RunView): JobRunJson {
+function toJobRunJson({ run, message, taskIds }: RunView): JobRunJson {
   const common = { Message: escapeControls(message), TaskIDs: taskIds };
   if ("reason" in run) {
     const SkippedUntil = run.toMs === run.fromMs ? undefined : toTime(run.toMs);

@@ -13,7 +13,7 @@ import { pageParameters, strictBooleanParameter, versionParameter } from "../htt
 import { readWithWarnings } from "../json/ignored-fields.ts";
 import { resolveNetworks } from "../lookups/networks.ts";
 import { findAttachedNetworks, findService } from "../lookups/objects.ts";
-import { withOwnFields } from "../objects/own-fields.ts";
+import { restoreWaggleFields } from "../objects/own-fields.ts";
 import { refuseForProcess } from "../objects/process-image.ts";
 import { randomServiceName } from "../objects/service-names.ts";
 import { serviceSpec } from "../objects/service-spec.ts";
@@ -84,14 +84,14 @@ async function create(exchange: Exchange): Promise<Reply> {
   const service = await control.createService({ spec: named });
   const warnings = [
     ...posted.warnings,
-    ...(await warningsOfVolumes(control, service)),
-    ...(await warningsOfNodes(control, service)),
+    ...(await fetchVolumeWarnings(control, service)),
+    ...(await fetchNodeWarnings(control, service)),
   ];
   return json({ ID: service.id, Warnings: warnings.length > 0 ? warnings : null }, 201);
 }
 
 /** Returns the warnings about a service's volumes. Reads the swarm's pinning default and the pins only if they could remove a warning. If a read fails, the warnings are kept. */
-async function warningsOfVolumes(
+async function fetchVolumeWarnings(
   control: FullControlApi,
   { spec }: Service,
 ): Promise<readonly string[]> {
@@ -105,7 +105,7 @@ async function warningsOfVolumes(
 }
 
 /** Fetches the warnings about a service's ports and hostname. Never rejects, because the service is already stored. */
-async function warningsOfNodes(
+async function fetchNodeWarnings(
   control: FullControlApi,
   { id, endpoint, spec }: Service,
 ): Promise<readonly string[]> {
@@ -119,7 +119,11 @@ async function update(exchange: Exchange): Promise<Reply> {
   const posted = await readSpec(exchange);
   const isRollback = rollbackParameter(exchange.query);
   const { service } = await findService(exchange, { seenVersion: version });
-  const whole = withOwnFields(posted.spec, service.spec, exchange.request.headers["user-agent"]);
+  const whole = restoreWaggleFields(
+    posted.spec,
+    service.spec,
+    exchange.request.headers["user-agent"],
+  );
   const spec = withRegistryAuth(exchange, withChosenSignal(whole, service.spec), service);
   const updated = await control.updateService({
     id: service.id,
@@ -133,7 +137,7 @@ async function update(exchange: Exchange): Promise<Reply> {
   );
   const warnings = [
     ...posted.warnings,
-    ...(isConcerned ? await warningsOfNodes(control, updated) : []),
+    ...(isConcerned ? await fetchNodeWarnings(control, updated) : []),
   ];
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 }

@@ -14,7 +14,7 @@ import {
   recoveryRequest,
   unlockRequest,
 } from "../objects/swarm-requests.ts";
-import { readOwnRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
+import { readCustomRoot, readSwarmSpec } from "../objects/swarm-spec.ts";
 import type { EnginePorts, MonitoringPort } from "../ports.ts";
 import type { Router } from "../server/router.ts";
 
@@ -130,7 +130,7 @@ async function update({ ports, request, query, caller }: Exchange): Promise<Repl
     );
   }
   const body = await readJson(request);
-  const own = readOwnRoot(body);
+  const own = readCustomRoot(body);
   const rotate = {
     ...tokens,
     ...(rotatesUnlockKey ? { unlockKey: true } : {}),

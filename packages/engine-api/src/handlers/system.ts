@@ -60,13 +60,13 @@ async function info({ ports }: Exchange): Promise<Reply> {
   const swarm = ports.swarm.status();
   const system = ports.system.info();
   const [facts, engine] = await Promise.all([
-    swarmFacts(ports),
+    fetchSwarmInfo(ports),
     queryEngineJson<EngineInfo>(ports, "/info"),
   ]);
   const isSilent = engine === undefined && ports.engine?.() !== undefined;
   const aloneSince = toOptionalTime(swarm.aloneSinceMs);
   const warnings = [
-    ...(aloneSince === undefined ? [] : [aloneWarning(aloneSince)]),
+    ...(aloneSince === undefined ? [] : [isolationWarning(aloneSince)]),
     ...(isSilent ? ["WARNING: the container engine of this node does not answer"] : []),
     ...(engine?.Warnings ?? []),
     ...(facts.Warnings ?? []),
@@ -111,7 +111,7 @@ function writeRaftStatus(raft: LocalRaftStatus): NonNullable<SwarmInfoJson["Raft
 }
 
 /** Reports the node's isolation as a warning, because the docker command does not print unknown fields. */
-function aloneWarning(since: string): string {
+function isolationWarning(since: string): string {
   return (
     `WARNING: This node is alone: it has reached no manager with a quorum since ${since.replace(/\.\d+/, "")}.\n` +
     "         Its tasks continue. To list them, run `swarm-node node ps`."
@@ -125,7 +125,7 @@ const TWO_MANAGERS_WARNING =
   "         Swarm for fault-tolerance.";
 
 /** Fetches the swarm-wide fields of `/info`. Never rejects, so that `/info` also responds without a quorum. */
-async function swarmFacts(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
+async function fetchSwarmInfo(ports: EnginePorts): Promise<Partial<SwarmInfoJson>> {
   const api = controlOf(ports);
   if (api === undefined || !ports.swarm.status().controlAvailable) return {};
   try {

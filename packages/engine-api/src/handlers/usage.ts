@@ -30,7 +30,7 @@ async function measure({ ports, query }: ExchangeFor<"getUsage">): Promise<Reply
   const nodes = new Map(found.map(({ node }) => [node.id, node]));
   const measured = new Map<string, TaskUsage>();
   const Warnings: string[] = [];
-  const ask = async (node: Node): Promise<void> => {
+  const measureNode = async (node: Node): Promise<void> => {
     const own = ofNode.get(node.id) ?? [];
     const taskIds = new Set(own.map(({ id }) => id));
     try {
@@ -41,7 +41,9 @@ async function measure({ ports, query }: ExchangeFor<"getUsage">): Promise<Reply
         Warnings.push(`No measurements from node ${hostnameOf(node)}: ${messageOf(error)}.`);
     }
   };
-  await Promise.all([...nodes.values()].filter(({ status }) => status.state !== "down").map(ask));
+  await Promise.all(
+    [...nodes.values()].filter(({ status }) => status.state !== "down").map(measureNode),
+  );
   const live = tasks.filter(({ nodeId }) => nodes.get(nodeId)?.status.state === "ready");
   return json({
     At: ports.now(),

@@ -77,19 +77,19 @@ export function writeEvent({ timeUs, type, action, id, attributes }: SwarmEvent)
 function attributesOf(object: SwarmObject, before?: SwarmObject): Attributes | undefined {
   switch (object.kind) {
     case "task":
-      return ofTask(object, before as Task | undefined);
+      return taskAttributes(object, before as Task | undefined);
     case "service":
       // Emit no events for updates of a one-off command: its client renews it every few seconds.
       if (before !== undefined && isOneOff(object.spec)) return undefined;
-      return ofService(object, before as Service | undefined);
+      return serviceAttributes(object, before as Service | undefined);
     case "node":
-      return ofNode(object, before as Node | undefined);
+      return nodeAttributes(object, before as Node | undefined);
     case "network":
     case "secret":
     case "config":
       return { name: object.spec.name };
     case "stack":
-      return ofStack(object, before as Stack | undefined);
+      return stackAttributes(object, before as Stack | undefined);
     case "user":
       return { name: object.name, role: object.role };
     case "variables":
@@ -99,7 +99,7 @@ function attributesOf(object: SwarmObject, before?: SwarmObject): Attributes | u
   }
 }
 
-function ofService(service: Service, before: Service | undefined): Attributes {
+function serviceAttributes(service: Service, before: Service | undefined): Attributes {
   const attributes = { name: service.spec.name };
   if (before === undefined) return attributes;
   const pair = (name: string, read: (of: Service) => string | undefined): Attributes =>
@@ -111,12 +111,15 @@ function ofService(service: Service, before: Service | undefined): Attributes {
       mode.type === "replicated" ? String(mode.replicas) : undefined,
     ),
     ...pair("updatestate", ({ updateStatus }) => updateStatus?.state.replace("-", "_")),
-    ...ofSchedule(service.schedule, before.schedule),
+    ...scheduleAttributes(service.schedule, before.schedule),
   };
 }
 
 /** Returns the event attributes for a schedule. One change can end a run, skip scheduled occurrences, and start the next run. */
-function ofSchedule(schedule: Schedule | undefined, before: Schedule | undefined): Attributes {
+function scheduleAttributes(
+  schedule: Schedule | undefined,
+  before: Schedule | undefined,
+): Attributes {
   const attributes: Attributes = {};
   if (schedule === undefined || before === undefined) return attributes;
   const [last, lastBefore] = [schedule.runs.at(-1), before.runs.at(-1)];
@@ -134,7 +137,7 @@ function ofSchedule(schedule: Schedule | undefined, before: Schedule | undefined
 }
 
 /** Only the start and the end of a deployment are events. A failed one ends in the entry that starts its rollback. */
-function ofStack(
+function stackAttributes(
   { name, deployment, history }: Stack,
   before: Stack | undefined,
 ): Attributes | undefined {
@@ -154,7 +157,7 @@ function ofStack(
   };
 }
 
-function ofNode(node: Node, before: Node | undefined): Attributes {
+function nodeAttributes(node: Node, before: Node | undefined): Attributes {
   const attributes = { name: hostnameOf(node) };
   if (before === undefined) return attributes;
   return {
@@ -170,7 +173,7 @@ function roleOf({ manager }: Node): string {
   return manager === undefined ? "worker" : "manager";
 }
 
-function ofTask(task: Task, before: Task | undefined): Attributes | undefined {
+function taskAttributes(task: Task, before: Task | undefined): Attributes | undefined {
   const { status, desiredState, nodeId } = task;
   const { localRestarts } = status;
   const isRestarted = localRestarts?.count !== before?.status.localRestarts?.count;
@@ -201,9 +204,9 @@ function ofTask(task: Task, before: Task | undefined): Attributes | undefined {
   }
   if (isRestarted && localRestarts !== undefined) {
     attributes["restarts"] = String(localRestarts.count);
-    attributes["restarts.error"] = shortened(localRestarts.error);
+    attributes["restarts.error"] = truncateForEvent(localRestarts.error);
   }
-  if (status.error !== "") attributes["error"] = shortened(status.error);
+  if (status.error !== "") attributes["error"] = truncateForEvent(status.error);
   return attributes;
 }
 
@@ -217,7 +220,7 @@ function changed(name: string, old: string | undefined, now: string | undefined)
 }
 
 /** Cuts a text for an event. */
-export function shortened(text: string): string {
+export function truncateForEvent(text: string): string {
   if (text.length <= EVENT_ERROR_LENGTH_MAX) return text;
   // A slice would keep the whole text in memory.
   return Buffer.from(`${text.slice(0, EVENT_ERROR_LENGTH_MAX - 1)}…`).toString();

@@ -10,7 +10,7 @@ interface BodyLimits {
   readonly values: number;
 }
 
-const USUAL_LIMITS: BodyLimits = { bytes: REQUEST_BODY_BYTES_MAX, values: JSON_VALUES_MAX };
+const DEFAULT_BODY_LIMITS: BodyLimits = { bytes: REQUEST_BODY_BYTES_MAX, values: JSON_VALUES_MAX };
 
 /** Reads a JSON body. As in Docker, an empty body means an empty object. @throws EngineApiError 400, 413 */
 export async function readJson(request: IncomingMessage, limits?: BodyLimits): Promise<unknown> {
@@ -63,7 +63,7 @@ export function readBytes(request: IncomingMessage, limits?: BodyLimits): Promis
 /** Like {@link readBytes}, for a body from another source and without a time limit. */
 export async function collectJson(
   body: AsyncIterable<unknown> | Iterable<unknown>,
-  limits: BodyLimits = USUAL_LIMITS,
+  limits: BodyLimits = DEFAULT_BODY_LIMITS,
 ): Promise<Buffer> {
   const chunks: Buffer[] = [];
   const counter = new JsonCounter(limits.values);

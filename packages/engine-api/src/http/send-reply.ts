@@ -7,9 +7,9 @@ import { limitRequestTime } from "./body.ts";
 import type { Exchange, Reply } from "./exchange.ts";
 import { createStreamWriter } from "./stream-writer.ts";
 
-type Sending = Pick<Exchange, "request" | "response">;
+type ReplyContext = Pick<Exchange, "request" | "response">;
 
-export async function sendReply({ request, response }: Sending, reply: Reply): Promise<void> {
+export async function sendReply({ request, response }: ReplyContext, reply: Reply): Promise<void> {
   switch (reply.type) {
     case "handled":
       return;
@@ -38,20 +38,23 @@ export async function sendReply({ request, response }: Sending, reply: Reply): P
 /**
  * Sends a long list in parts. Other requests are served in between, and a slow client needs memory for one part only.
  */
-async function sendList({ request, response }: Sending, items: Iterable<object>): Promise<void> {
+async function sendList(
+  { request, response }: ReplyContext,
+  items: Iterable<object>,
+): Promise<void> {
   const writer = createStreamWriter(response);
   let text = "[";
   let separator = "";
-  let turnEndsAt = performance.now() + LIST_TURN_MS;
+  let sliceEndsAt = performance.now() + LIST_TURN_MS;
   for (const item of items) {
     text += separator + JSON.stringify(item);
     separator = ",";
-    if (performance.now() < turnEndsAt) continue;
+    if (performance.now() < sliceEndsAt) continue;
     await writer.write(Buffer.from(text));
     if (response.destroyed) return;
     text = "";
     await nextTurn();
-    turnEndsAt = performance.now() + LIST_TURN_MS;
+    sliceEndsAt = performance.now() + LIST_TURN_MS;
   }
   text += "]\n";
   if (response.headersSent) response.end(text);
@@ -63,7 +66,7 @@ function sendBody(request: IncomingMessage, response: ServerResponse, body: stri
   response.end(request.method === "HEAD" ? undefined : body);
 }
 
-export function sendError({ request, response }: Sending, error: EngineApiError): void {
+export function sendError({ request, response }: ReplyContext, error: EngineApiError): void {
   if (response.headersSent) {
     response.destroy();
     return;

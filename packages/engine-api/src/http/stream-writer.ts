@@ -28,7 +28,7 @@ export function createStreamWriter(response: Writable): StreamWriter {
 }
 
 /** Aborted when the response has ended, or the client has disconnected. */
-export function signalOf(response: Writable): AbortSignal {
+export function abortSignalOnClose(response: Writable): AbortSignal {
   const closed = new AbortController();
   if (response.destroyed) closed.abort();
   response.once("close", () => closed.abort());

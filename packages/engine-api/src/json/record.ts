@@ -87,7 +87,7 @@ export function record<T extends object, J = unknown>(
       for (const [key, reason] of refusals)
         if (!isZero(given.get(key)))
           throw unimplemented(`${name}.${key} is not supported: ${reason}`);
-      for (const [key, rule] of rules) requireSettled(`${name}.${key}`, rule, given.get(key));
+      for (const [key, rule] of rules) requireFixedValue(`${name}.${key}`, rule, given.get(key));
       const read: Record<string, unknown> = {};
       for (const [key, field] of fields) {
         const value = field.codec.read(given.get(field.name), pathOf(path, field.name), ignored);
@@ -119,7 +119,7 @@ export function entriesOf(json: unknown, path: string): [string, unknown][] {
   return Object.entries(json);
 }
 
-function requireSettled(field: string, rule: FixedField, given: unknown): void {
+function requireFixedValue(field: string, rule: FixedField, given: unknown): void {
   if (isAbsent(given)) return;
   const word = typeof given === "string" ? given.toLowerCase() : given;
   if (rule.values.some((value) => value === word)) return;

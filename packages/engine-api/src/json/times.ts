@@ -5,13 +5,13 @@ const TIME_MS_MIN = -62_135_596_800_000;
 const TIME_MS_MAX = 253_402_300_799_999;
 
 /** RFC 3339 in UTC with milliseconds. Times that Go cannot parse are replaced by the nearest possible one. */
-export function toExactTime(ms: number): string {
+export function toFixedWidthTime(ms: number): string {
   return new Date(Math.min(Math.max(ms, TIME_MS_MIN), TIME_MS_MAX)).toISOString();
 }
 
 /** RFC 3339 in UTC without trailing zeros, as Go formats times. */
 export function toTime(ms: number): string {
-  return toExactTime(ms).replace(/\.?0+Z$/, "Z");
+  return toFixedWidthTime(ms).replace(/\.?0+Z$/, "Z");
 }
 
 /** Like {@link toTime}, for a time that may be missing. */

@@ -1,7 +1,7 @@
 import type { Task } from "@waggle/swarm-state";
 import { speaksAtLeast } from "../http/api-version.ts";
 import type { ApiVersion } from "../http/exchange.ts";
-import { toExactTime } from "../json/times.ts";
+import { toFixedWidthTime } from "../json/times.ts";
 import { LOG_WRITE_BYTES } from "../limits.ts";
 import type { LogLine } from "../ports.ts";
 
@@ -91,7 +91,7 @@ export function createTimestamps(): (ms: number) => string {
   return (ms) => {
     if (ms !== lastMs) {
       lastMs = ms;
-      last = `${toExactTime(ms).replace("Z", "000000Z")} `;
+      last = `${toFixedWidthTime(ms).replace("Z", "000000Z")} `;
     }
     return last;
   };

@@ -25,7 +25,7 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   /** Logs that have not ended, and whose next lines did not arrive yet. */
   readonly #empty = new Set<TaskLog<T>>();
   /** The number of backlog lines to skip, so that only the last `tail` remain. `undefined` until all tasks have reported their line counts. */
-  #surplus: number | undefined;
+  #linesToSkip: number | undefined;
   #backlogs: TaskLog<T>[] = [];
   #isClosed = false;
   #hasChanged = false;
@@ -34,14 +34,14 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   constructor(options: LogMergeOptions<T>) {
     this.#options = options;
     this.#now = options.now ?? ((): number => performance.now());
-    this.#surplus = options.tail === undefined ? 0 : undefined;
+    this.#linesToSkip = options.tail === undefined ? 0 : undefined;
   }
 
   /** Reads the output of a task. Resolves when it has ended. Never rejects. */
   async read(task: T, open: (onBacklog: (lines: number) => void) => TaskLines): Promise<void> {
     const log = new TaskLog(task, this.#now());
     this.#empty.add(log);
-    if (this.#surplus === undefined) this.#backlogs.push(log);
+    if (this.#linesToSkip === undefined) this.#backlogs.push(log);
     const onBacklog = (lines: number): void => {
       log.backlog = lines;
       this.notify();
@@ -67,17 +67,18 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
       if (log === undefined || this.#waitMs(log, nowMs) > 0) return;
       // Lines of one task often follow each other, so compare with the next task only.
       const second = this.#ready[1];
-      let hasRoom = true;
-      for (let line = log.next; line !== undefined && hasRoom; line = log.next) {
+      let acceptsMore = true;
+      for (let line = log.next; line !== undefined && acceptsMore; line = log.next) {
         if (second !== undefined && isBefore(second, log)) break;
-        if (log.isInBacklog && this.#surplus !== undefined && this.#surplus > 0) this.#surplus -= 1;
-        else hasRoom = accept(log.task, line);
+        if (log.isInBacklog && this.#linesToSkip !== undefined && this.#linesToSkip > 0)
+          this.#linesToSkip -= 1;
+        else acceptsMore = accept(log.task, line);
         log.take(nowMs);
       }
       this.#ready.shift();
       if (log.next === undefined) this.#empty.add(log);
       else this.#insert(log);
-      if (!hasRoom) return;
+      if (!acceptsMore) return;
     }
   }
 
@@ -132,12 +133,12 @@ export class LogMerge<T extends Pick<Task, "id"> = Task> {
   /** How long the first line has to wait for earlier ones of other tasks. */
   #waitMs(first: TaskLog<T>, nowMs: number): number {
     const { isFollowing } = this.#options;
-    if (this.#surplus === undefined) {
+    if (this.#linesToSkip === undefined) {
       const missing = this.#backlogs.filter((log) => !log.hasReported);
       const waits = missing.map((log) => log.holdsBackForMs(first.arrivedAtMs, nowMs, isFollowing));
       const longest = Math.max(0, ...waits);
       if (longest > 0) return longest;
-      this.#surplus = this.#countSurplus();
+      this.#linesToSkip = this.#countSurplus();
     }
     let waitMs = 0;
     for (const log of this.#empty) {

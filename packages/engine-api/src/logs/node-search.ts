@@ -20,7 +20,7 @@ export function searchNodes(
   search: LogSearch,
   { port, output, signal }: { port: LogsPort; output: SearchResultWriter; signal: AbortSignal },
 ): Promise<OtherLog<Node>[]> {
-  async function* ask(node: Node): AsyncGenerator<LogFinding> {
+  async function* searchNode(node: Node): AsyncGenerator<LogFinding> {
     try {
       yield* (await openNodeLogs(port, node)).search(search, signal);
     } catch (error) {
@@ -28,7 +28,7 @@ export function searchNodes(
     }
   }
   const started = nodes.map(async (node) => {
-    const findings = ask(node);
+    const findings = searchNode(node);
     const first = await findings.next();
     async function* open(onBacklog: (lines: number) => void): AsyncGenerator<FoundLine[]> {
       for (let next = first; next.done !== true; next = await findings.next()) {

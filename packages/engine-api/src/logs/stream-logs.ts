@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Task } from "@waggle/swarm-state";
 import { onAbort } from "@waggle/swarm-state/internal";
 import { toApiError } from "../errors.ts";
-import { createStreamWriter, signalOf } from "../http/stream-writer.ts";
+import { createStreamWriter, abortSignalOnClose } from "../http/stream-writer.ts";
 import { createTimeSlicer } from "../http/time-slicer.ts";
 import {
   LOG_FAILURES_MAX,
@@ -23,7 +23,7 @@ export type LogStreamOptions = Omit<LogOptions, "signal" | "onBacklog" | "readAh
 export interface LogSource {
   readonly tasks: readonly Task[];
   /** Returns the current tasks while following, or `undefined` if the service was removed. */
-  readonly later: (() => Promise<readonly Task[] | undefined>) | undefined;
+  readonly listCurrentTasks: (() => Promise<readonly Task[] | undefined>) | undefined;
 }
 
 /** Lines that are merged with those of the tasks. */
@@ -40,7 +40,7 @@ export interface LogOutput<T> {
   take(): Uint8Array;
 }
 
-const turns = createTimeSlicer(LOG_TURN_MS);
+const timeSlicer = createTimeSlicer(LOG_TURN_MS);
 
 /**
  * Writes the output of all tasks to the response, sorted by time. If one task cannot be read, the others continue, and
@@ -73,7 +73,7 @@ export async function writeLogs<T extends Pick<Task, "id">>(
   source: LogSource & { readonly others: readonly OtherLog<T>[]; readonly output: LogOutput<T> },
 ): Promise<void> {
   const { others, output } = source;
-  const signal = signalOf(response);
+  const signal = abortSignalOnClose(response);
   const merge = new LogMerge<Task | T>({
     isFollowing: options.follow,
     tail: options.tail,
@@ -108,7 +108,7 @@ export async function writeLogs<T extends Pick<Task, "id">>(
     const bytes = output.take();
     if (bytes.length > 0) {
       await writer.write(bytes);
-      await turns.pause();
+      await timeSlicer.pause();
     } else if (isOver) break;
     else await merge.changed();
   }
@@ -145,9 +145,9 @@ async function followAll(source: LogSource, read: ReadTask, signal: AbortSignal)
       reading.add(done);
     }
     seen = new Set(assigned.map((task) => task.id));
-    if (source.later === undefined) break;
+    if (source.listCurrentTasks === undefined) break;
     await pause(LOG_FOLLOW_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
-    current = await source.later().catch(() => current);
+    current = await source.listCurrentTasks().catch(() => current);
   }
   await Promise.all(reading);
 }

@@ -2,7 +2,7 @@
 import { executorFor, type PortConfig, type ServiceSpec } from "@waggle/swarm-state";
 
 /** Restores the Waggle-only fields that the client dropped from a spec. A port keeps its bind address with every client, because it would otherwise listen on all addresses. Other fields are restored only for the docker command, since other clients may mean to remove them. */
-export function withOwnFields(
+export function restoreWaggleFields(
   posted: ServiceSpec,
   stored: ServiceSpec,
   userAgent = "",

@@ -20,11 +20,11 @@ export function serviceWarnings(
   const staysOnNode = task.placement.constraints.some((text) =>
     /^node\.(id|hostname) *==/.test(text),
   );
-  const loose = localSourcesOf(task).filter(
+  const unpinned = localSourcesOf(task).filter(
     (source) => label === "false" || !names.includes(source),
   );
-  if (getsPins || staysOnNode || loose.length === 0) return null;
-  return loose.map(
+  if (getsPins || staysOnNode || unpinned.length === 0) return null;
+  return unpinned.map(
     (source) =>
       `The data of volume ${source} stay on the node that the task runs on: if ${name} moves to another node, it starts there` +
       ` without them. Use the label ${PIN_VOLUMES_LABEL}=true, or a volume on shared storage.`,

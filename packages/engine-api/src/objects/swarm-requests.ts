@@ -16,7 +16,7 @@ import {
 import type { SwarmInitRequest, SwarmJoinRequest, SwarmRecoveryRequest } from "../ports.ts";
 import { DATA_PATH_PORT } from "./cluster.ts";
 import { AVAILABILITIES } from "./node.ts";
-import { readOwnRoot, readSwarmSpec, writeSwarmSpec } from "./swarm-spec.ts";
+import { readCustomRoot, readSwarmSpec, writeSwarmSpec } from "./swarm-spec.ts";
 
 const DEFAULT_SWARM_SPEC = defaultClusterSpec();
 
@@ -24,7 +24,7 @@ const DEFAULT_SWARM_SPEC = defaultClusterSpec();
 const newSwarmSpec: Codec<ClusterSpec> = {
   read: (json) => {
     const spec = readSwarmSpec(json, DEFAULT_SWARM_SPEC);
-    if (readOwnRoot(json) !== undefined) {
+    if (readCustomRoot(json) !== undefined) {
       throw unimplemented(
         "a new swarm creates its own root. Replace it afterwards with `docker swarm ca --rotate --ca-cert FILE --ca-key FILE`",
       );

@@ -156,7 +156,7 @@ function proxiesOf(
  *
  * @throws EngineApiError 400
  */
-export function readOwnRoot(json: unknown): CertificateAndKey | undefined {
+export function readCustomRoot(json: unknown): CertificateAndKey | undefined {
   const { certificate, key } = swarmFields.read(json, "").certificates;
   if (certificate === "" && key === "") return undefined;
   if (certificate !== "" && key !== "") return { certificate, key };

@@ -2,13 +2,13 @@ import type { MeasuredJson, ServiceUsageJson, TaskUsageJson } from "@waggle/clie
 import { hostnameOf, STACK_LABEL, taskName } from "@waggle/swarm-state";
 import type { Node, Task, TaskUsage, UsagePoint } from "@waggle/swarm-state";
 
-type Measured = Omit<TaskUsage, "taskId">;
+type Measurements = Omit<TaskUsage, "taskId">;
 
 /** Writes the measurements of tasks, and their sums by service. */
 export function writeUsage(
   tasks: readonly Task[],
   nodes: ReadonlyMap<string, Node>,
-  measured: ReadonlyMap<string, Measured>,
+  measured: ReadonlyMap<string, Measurements>,
   withHistory: boolean,
 ): { readonly Services: ServiceUsageJson[]; readonly Tasks: TaskUsageJson[] } {
   const write = (of: readonly Task[]): MeasuredJson =>
@@ -59,7 +59,7 @@ export function groupBy(
   return groups;
 }
 
-function writeSum(all: readonly Measured[], withHistory: boolean): MeasuredJson {
+function writeSum(all: readonly Measurements[], withHistory: boolean): MeasuredJson {
   const now = sum(all.map(({ current }) => current));
   const current = { CPU: now?.cpu ?? null, MemoryBytes: now?.memoryBytes ?? null };
   if (!withHistory) return current;

@@ -1,5 +1,5 @@
 import { requireAccess } from "../access/access.ts";
-import { isChange, recordRequest, type RequestLog } from "../control/audit.ts";
+import { isMutatingRequest, recordRequest, type RequestLog } from "../control/audit.ts";
 import { portsFor } from "../control/caller-ports.ts";
 import { toApiError } from "../errors.ts";
 import type { Exchange, Reply } from "../http/exchange.ts";
@@ -15,7 +15,7 @@ export async function runHandler(
   if (caller === undefined) return handler(given);
   const lookupEngine = () => given.ports.engine?.();
   const exchange = { ...given, ports: portsFor(given.ports, caller), lookupEngine };
-  const isLogged = access !== "read" || isChange(request);
+  const isLogged = access !== "read" || isMutatingRequest(request);
   try {
     requireAccess(caller, access, action);
     if (access === "admin") recordRequest(exchange);

@@ -39,28 +39,28 @@ export interface HttpListeners {
 export type UpgradeListener = (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
 
 /** Returns the user of a request, or `undefined` for an administrator. A thrown error becomes the response. */
-export type CallerOf = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
+export type CallerResolver = (request: IncomingMessage) => Caller | undefined | Promise<Caller>;
 
 /** Serves the handlers with the headers, API versions and error responses that Docker's clients expect. */
 export function createListeners(
   ports: EnginePorts,
   findHandler: HandlerFinder,
-): (callerOf: CallerOf) => HttpListeners {
+): (callerOf: CallerResolver) => HttpListeners {
   const setCommonHeaders = createHeaderSetter(ports);
   const slicer = createTimeSlicer(REQUESTS_TURN_MS);
   const log = new RequestLog(ports);
-  const serve = async (serving: IncomingExchange, callerOf: CallerOf): Promise<void> => {
+  const serve = async (incoming: IncomingExchange, callerOf: CallerResolver): Promise<void> => {
     try {
       // Many requests can arrive together, so yield to the event loop if the time slice is used up.
       await slicer.pause();
-      setCommonHeaders(serving.response);
-      const reply = await dispatchRequest(serving, callerOf, findHandler, log);
+      setCommonHeaders(incoming.response);
+      const reply = await dispatchRequest(incoming, callerOf, findHandler, log);
       // Many results can also be ready together, because Raft commits writes in batches. Await only if a pause is due: sending synchronously charges this reply to the time slice before the next reply checks it.
       const pause = slicer.pause();
       if (pause !== undefined) await pause;
-      await sendReply(serving, reply);
+      await sendReply(incoming, reply);
     } catch (error) {
-      sendError(serving, toApiError(error));
+      sendError(incoming, toApiError(error));
     }
   };
   const lastResponses = new WeakMap<Duplex, ServerResponse>();
@@ -108,12 +108,12 @@ export function createBoundedServer({ request, upgrade }: HttpListeners): Server
 type IncomingExchange = Pick<Exchange, "ports" | "request" | "response" | "upgrade">;
 
 async function dispatchRequest(
-  serving: IncomingExchange,
-  callerOf: CallerOf,
+  incoming: IncomingExchange,
+  callerOf: CallerResolver,
   findHandler: HandlerFinder,
   log: RequestLog,
 ): Promise<Reply> {
-  const { ports, request } = serving;
+  const { ports, request } = incoming;
   rejectProxyLoop(request);
   const caller = await callerOf(request);
   const target = request.url ?? "/";
@@ -131,7 +131,7 @@ async function dispatchRequest(
   if (found === undefined)
     throw new EngineApiError(404, "page not found", { reason: "unknown-route" });
   const query = new URLSearchParams(search);
-  return runHandler(found, { ...serving, caller, params: found.params, query, version }, log);
+  return runHandler(found, { ...incoming, caller, params: found.params, query, version }, log);
 }
 
 /** Returns a function that sets the common response headers. It caches the system information, because reading that also counts the node's tasks. */

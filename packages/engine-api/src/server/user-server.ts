@@ -2,7 +2,7 @@ import type { Server } from "node:http";
 import type { Socket } from "node:net";
 import type { Caller } from "@waggle/swarm-state";
 import { EngineApiError } from "../errors.ts";
-import { type CallerOf, createBoundedServer, type HttpListeners } from "./server.ts";
+import { type CallerResolver, createBoundedServer, type HttpListeners } from "./server.ts";
 
 type CallerOfConnection = () => Caller | Promise<Caller>;
 
@@ -14,7 +14,9 @@ export interface UserServer {
 }
 
 /** Creates the server for users. It has its own connection limit, so users cannot starve the local socket. */
-export function createUserServer(listenersOf: (callerOf: CallerOf) => HttpListeners): UserServer {
+export function createUserServer(
+  listenersOf: (callerOf: CallerResolver) => HttpListeners,
+): UserServer {
   const callers = new Map<Socket, CallerOfConnection>();
   const listeners = listenersOf(({ socket }) => {
     const callerOf = callers.get(socket);

@@ -13,7 +13,7 @@ import { type AgentMember, startMember } from "./start-member.ts";
 import { UsageError } from "./usage-error.ts";
 
 /** Input and output of the program. */
-export interface AgentPorts {
+export interface AgentDependencies {
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;
   /** Lines of standard input, if it is not a terminal. */
@@ -33,37 +33,37 @@ const FAILED = 1;
 const USAGE = 2;
 
 /** Runs `gossip-agent` until it is stopped. Resolves to the exit status. */
-export async function runAgent(texts: readonly string[], ports: AgentPorts): Promise<number> {
+export async function runAgent(texts: readonly string[], deps: AgentDependencies): Promise<number> {
   try {
     const given = parseArguments(texts);
     if (given === undefined) {
-      ports.out(HELP);
+      deps.out(HELP);
       return 0;
     }
-    const member = await startMember(given, (message) => ports.err(`gossip-agent: ${message}`));
+    const member = await startMember(given, (message) => deps.err(`gossip-agent: ${message}`));
     try {
-      await runMember(member, given.seeds, ports);
+      await runMember(member, given.seeds, deps);
     } finally {
       await member.close();
     }
     return 0;
   } catch (error) {
-    return explain(error, ports);
+    return explain(error, deps);
   }
 }
 
 async function runMember(
   member: AgentMember,
   seeds: readonly Address[],
-  ports: AgentPorts,
+  deps: AgentDependencies,
 ): Promise<void> {
   const { driver } = member;
   const [self] = driver.members();
-  if (self !== undefined) ports.out(memberLine("join", self));
-  member.subscribe((event) => ports.out(eventLine(event)));
-  void readCommands(member, ports);
-  if (seeds.length > 0) await join(member, seeds, ports);
-  await new Promise<void>((resolve) => onAbort(ports.stop, resolve));
+  if (self !== undefined) deps.out(memberLine("join", self));
+  member.subscribe((event) => deps.out(eventLine(event)));
+  void readCommands(member, deps);
+  if (seeds.length > 0) await join(member, seeds, deps);
+  await new Promise<void>((resolve) => onAbort(deps.stop, resolve));
   await member.leave();
 }
 
@@ -71,7 +71,7 @@ async function runMember(
 async function join(
   member: AgentMember,
   seeds: readonly Address[],
-  { err, stop }: AgentPorts,
+  { err, stop }: AgentDependencies,
 ): Promise<void> {
   try {
     await member.join(seeds, { signal: stop });
@@ -82,7 +82,10 @@ async function join(
   }
 }
 
-async function readCommands(member: AgentMember, { commands, err }: AgentPorts): Promise<void> {
+async function readCommands(
+  member: AgentMember,
+  { commands, err }: AgentDependencies,
+): Promise<void> {
   for await (const line of commands ?? []) {
     try {
       member.setTags(parseCommand(line).tags);
@@ -92,7 +95,7 @@ async function readCommands(member: AgentMember, { commands, err }: AgentPorts):
   }
 }
 
-function explain(error: unknown, { err }: AgentPorts): number {
+function explain(error: unknown, { err }: AgentDependencies): number {
   err(`gossip-agent: ${error instanceof Error ? error.message : String(error)}`);
   const hint = isSocketError(error) ? hints[error.code] : undefined;
   if (hint !== undefined) err(hint);

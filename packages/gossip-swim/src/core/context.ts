@@ -33,7 +33,7 @@ export class Context {
     this.notify({ type: "message-spread", key });
   });
   readonly health: LocalHealth;
-  readonly pace: CpuPressure;
+  readonly cpuPressure: CpuPressure;
   readonly largeMeta: LargeMeta = new LargeMeta();
   /** The current time, set with every input. */
   nowMs = 0;
@@ -52,7 +52,7 @@ export class Context {
     this.order = new MemberOrder(options.random);
     this.rumours = new BroadcastQueue(options.name);
     this.health = new LocalHealth(options.config.healthFactorMax);
-    this.pace = new CpuPressure(options.config);
+    this.cpuPressure = new CpuPressure(options.config);
   }
 
   get localName(): string {
@@ -100,14 +100,14 @@ export class Context {
 
   /** See {@link CpuPressure.slowdown}. */
   get slowdown(): number {
-    return this.pace.slowdown(this.nowMs);
+    return this.cpuPressure.slowdown(this.nowMs);
   }
 
   /** Returns the slowdown factor for interactions with one member: the maximum if that member announces that it is slow. */
   slowdownWith(slot: Slot): number {
     const isSlow = this.roster.announcementOf(slot).extensions === SLOW;
     if (isSlow) return this.config.healthFactorMax;
-    return Math.max(this.slowdown, this.pace.slowdownOf(slot, this.nowMs));
+    return Math.max(this.slowdown, this.cpuPressure.slowdownOf(slot, this.nowMs));
   }
 
   /** Randomly decides whether to send a packet or open a stream to a member. A slow member is contacted as often as it would be if all members were equally slow. */

@@ -37,7 +37,7 @@ export class CpuPressure {
   /** Returns the slowdown reported in a member's last ack. It decays like the local slowdown. */
   slowdownOf(slot: Slot, nowMs: number): number {
     const acked = this.#acked.get(slot);
-    return acked === undefined ? 1 : Math.ceil(this.#faded(acked.slowdown, nowMs - acked.atMs));
+    return acked === undefined ? 1 : Math.ceil(this.#decay(acked.slowdown, nowMs - acked.atMs));
   }
 
   noticeAck(slot: Slot, slowdown: number, atMs: number): void {
@@ -72,12 +72,12 @@ export class CpuPressure {
     this.#add(REFUTATION, nowMs);
   }
 
-  #faded(value: number, afterMs: number): number {
+  #decay(value: number, afterMs: number): number {
     return value / 2 ** (afterMs / (HALF_LIFE_INTERVALS * this.#config.probeIntervalMs));
   }
 
   #add(amount: number, nowMs: number): number {
-    const left = this.#faded(this.#pressure, nowMs - this.#pressureAtMs);
+    const left = this.#decay(this.#pressure, nowMs - this.#pressureAtMs);
     this.#pressure = Math.min(left + amount, this.#config.healthFactorMax + 0.99);
     this.#pressureAtMs = nowMs;
     return this.#pressure;

@@ -5,7 +5,7 @@ import type { RoundKind } from "./effects.ts";
 export class RoundTimer {
   readonly #ctx: Context;
   readonly #kind: RoundKind;
-  #turn = 0;
+  #generation = 0;
 
   constructor(ctx: Context, kind: RoundKind) {
     this.#ctx = ctx;
@@ -13,15 +13,15 @@ export class RoundTimer {
   }
 
   set(delayMs: number): void {
-    this.#turn += 1;
-    this.#ctx.schedule({ kind: this.#kind, turn: this.#turn }, delayMs);
+    this.#generation += 1;
+    this.#ctx.schedule({ kind: this.#kind, turn: this.#generation }, delayMs);
   }
 
   stop(): void {
-    this.#turn += 1;
+    this.#generation += 1;
   }
 
-  isDue(turn: number): boolean {
-    return turn === this.#turn;
+  isDue(generation: number): boolean {
+    return generation === this.#generation;
   }
 }

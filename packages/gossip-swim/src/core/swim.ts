@@ -168,11 +168,11 @@ class Swim implements SwimCore {
   handleTimer(timer: Timer, nowMs: number): void {
     const silentMs = nowMs - this.#ctx.nowMs;
     this.#enter(nowMs);
-    const { pace, config } = this.#ctx;
-    if (pace.isLate(timer, nowMs)) {
+    const { cpuPressure, config } = this.#ctx;
+    if (cpuPressure.isLate(timer, nowMs)) {
       const lateMs = nowMs - timer.dueMs;
       // Packets that were queued during a stall may be handled before the timer. Then `silentMs` is too short.
-      if (pace.noticeLate(timer, nowMs)) this.#onStall(Math.max(silentMs, lateMs));
+      if (cpuPressure.noticeLate(timer, nowMs)) this.#onStall(Math.max(silentMs, lateMs));
       // An event loop runs timers before it reads packets, so the response may wait in the socket.
       if (!ROUNDS.has(timer.kind) && timer.isRepeated !== true) {
         this.#ctx.schedule({ ...timer, isRepeated: true }, Math.min(lateMs, config.stallMs));
@@ -284,14 +284,14 @@ class Swim implements SwimCore {
   }
 
   explain(name: string): SuspicionStory | undefined {
-    return this.#membership.storyOf(name);
+    return this.#membership.historyOf(name);
   }
 
   counts(): SwimCounts {
     const { rumours, userMessages, health } = this.#ctx;
     return {
       malformed: this.#ctx.malformed,
-      stalls: this.#ctx.pace.stalls,
+      stalls: this.#ctx.cpuPressure.stalls,
       slowdown: this.#ctx.slowdown,
       stretch: this.#ctx.intervalScale,
       members: this.#ctx.roster.counts(),
@@ -355,7 +355,7 @@ class Swim implements SwimCore {
         gossipOverdueUpdates(this.#ctx, timer.dueMs);
         return;
       case "probe-round":
-        if (this.#ctx.pace.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);
+        if (this.#ctx.cpuPressure.isCalm(this.#ctx.nowMs)) this.#self.setSlow(false);
         this.#prober.round(timer.turn);
         return;
       case "probe-timeout":
@@ -382,8 +382,8 @@ class Swim implements SwimCore {
     }
   }
 
-  #suspicionDue(slot: number, turn: number): void {
-    switch (this.#suspicions.fire(slot, turn)) {
+  #suspicionDue(slot: number, generation: number): void {
+    switch (this.#suspicions.fire(slot, generation)) {
       case "nothing":
         return;
       case "ping":

@@ -57,7 +57,7 @@ export async function requestOnce(
   let answer: StreamMessage | undefined;
   const failure = await withDeadline(options, async (signal) => {
     const connection = await dial(signal);
-    cutOnAbort(connection, signal);
+    destroyOnAbort(connection, signal);
     try {
       await connection.send(encodeStream(request, options));
       // Application messages have no response.
@@ -83,7 +83,7 @@ export async function serveOnce(
   options: ExchangeOptions,
 ): Promise<void> {
   await withDeadline(options, async (signal) => {
-    cutOnAbort(connection, signal);
+    destroyOnAbort(connection, signal);
     try {
       const request = await readMessage(connection, options).catch(codecError);
       const reply = request && answer(request);
@@ -101,7 +101,7 @@ function codecError(error: unknown): CodecError {
   throw error;
 }
 
-function cutOnAbort(connection: StreamConnection, signal: AbortSignal): void {
+function destroyOnAbort(connection: StreamConnection, signal: AbortSignal): void {
   if (signal.aborted) {
     connection.destroy();
     throw new SwimError("aborted", "the exchange took too long");

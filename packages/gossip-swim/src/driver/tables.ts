@@ -111,7 +111,7 @@ class MemberTables implements Tables {
    * of corrections: two nodes with the same name would otherwise overwrite each other at gossip speed.
    */
   readonly #corrected = new Map<string, TableEntry | undefined>();
-  readonly #ends: (() => void)[];
+  readonly #disposers: (() => void)[];
   #cancelSync: () => void = () => undefined;
   #isStopped = false;
 
@@ -129,7 +129,7 @@ class MemberTables implements Tables {
     this.#store = new TableStore(({ topic, key }) => {
       this.#touch(topic, key);
     });
-    this.#ends = [
+    this.#disposers = [
       member.serve(Kind.digest, (body) => this.#answerDigest(body)),
       member.serve(Kind.push, (body) => {
         this.#mergeBytes(body);
@@ -206,7 +206,7 @@ class MemberTables implements Tables {
   stop(): void {
     this.#isStopped = true;
     this.#cancelSync();
-    for (const end of this.#ends.splice(0)) end();
+    for (const end of this.#disposers.splice(0)) end();
     for (const watcher of [...this.#watchers]) watcher.end();
   }
 
@@ -258,11 +258,11 @@ class MemberTables implements Tables {
   /** Overwrites a stale entry that peers still hold from this member's previous run. */
   #correct(entry: TableEntry): void {
     const { topic, key, value } = entry;
-    const place = entryKeyOf(entry);
-    const mustWait = this.#corrected.has(place);
-    this.#corrected.set(place, mustWait ? entry : undefined);
+    const entryKey = entryKeyOf(entry);
+    const mustWait = this.#corrected.has(entryKey);
+    this.#corrected.set(entryKey, mustWait ? entry : undefined);
     if (mustWait) return;
-    const own = this.#own.get(place);
+    const own = this.#own.get(entryKey);
     if (own !== undefined || value !== undefined) this.#write(topic, key, own);
   }
 
@@ -342,14 +342,14 @@ class MemberTables implements Tables {
     if (peer === undefined) return;
     const answer = await this.#request(peer.name, Kind.digest, this.#store.digest.encode());
     if (answer === undefined || answer.length < TABLE_BUCKETS / 8) return;
-    const parts = answer.subarray(0, TABLE_BUCKETS / 8);
+    const buckets = answer.subarray(0, TABLE_BUCKETS / 8);
     const theirs = tryDecode(answer.subarray(TABLE_BUCKETS / 8), this.#clock.now());
     const known = new Map(theirs.map((entry) => [entryKeyOf(entry), entry]));
     this.#merge(theirs);
     const news = this.#entriesOf((entry) => {
       const held = known.get(entryKeyOf(entry));
       const isMissingOnPeer = held === undefined || isNewer(entry, held);
-      return isMissingOnPeer && isInBuckets(parts, hashEntryKey(entry));
+      return isMissingOnPeer && isInBuckets(buckets, hashEntryKey(entry));
     });
     if (news.length === 0) return;
     await this.#request(peer.name, Kind.push, encodeEntries(news, this.#clock.now()));
@@ -367,11 +367,11 @@ class MemberTables implements Tables {
 
   /** Responds to a digest with `one bit per differing bucket | the entries of those buckets`. */
   #answerDigest(body: Uint8Array): Uint8Array | undefined {
-    const parts = this.#store.digest.compare(body);
-    if (parts === undefined) return undefined;
-    const entries = this.#entriesOf((entry) => isInBuckets(parts, hashEntryKey(entry)));
-    const answer = encodeEntries(entries, this.#clock.now(), parts.length);
-    answer.set(parts);
+    const buckets = this.#store.digest.compare(body);
+    if (buckets === undefined) return undefined;
+    const entries = this.#entriesOf((entry) => isInBuckets(buckets, hashEntryKey(entry)));
+    const answer = encodeEntries(entries, this.#clock.now(), buckets.length);
+    answer.set(buckets);
     return answer;
   }
 

@@ -7,17 +7,17 @@ export function unmapHost(host: string): string {
     : host;
 }
 
-type Found = (error: Error | null, address: string, family: number) => void;
+type LookupCallback = (error: Error | null, address: string, family: number) => void;
 
 /**
  * Replaces the DNS lookup, which takes an event-loop iteration even for IP addresses. Packets go to IP addresses only.
  * The system rejects anything else, such as an IPv6 address on an IPv4 socket.
  */
-export function lookupV4(host: string, _options: unknown, found: Found): void {
+export function lookupV4(host: string, _options: unknown, found: LookupCallback): void {
   found(null, unmapHost(host), 4);
 }
 
 /** The same for an IPv6 socket, which accepts IPv4 addresses only in mapped form. */
-export function lookupV6(host: string, _options: unknown, found: Found): void {
+export function lookupV6(host: string, _options: unknown, found: LookupCallback): void {
   found(null, host.includes(":") ? host : mappedPrefix + host, 6);
 }

@@ -39,7 +39,7 @@ export class SocketConnection implements SwimConnection {
     this.#socket = socket;
     this.#options = options;
     this.remote = options.remote;
-    this.#cutAfter(options.timeoutMs);
+    this.#destroyAfter(options.timeoutMs);
     // Has no `return`, so that leaving a loop does not end the iteration.
     const chunks = { next: () => this.#nextChunk() };
     this.frames = { [Symbol.asyncIterator]: () => chunks };
@@ -48,7 +48,7 @@ export class SocketConnection implements SwimConnection {
     socket.on("readable", () => this.#onReadable());
     socket.on("end", () => this.#wake());
     socket.on("close", () => this.#onGone());
-    socket.on("finish", () => this.#cutAfter(lingerMs));
+    socket.on("finish", () => this.#destroyAfter(lingerMs));
   }
 
   /** Why the connection ended, or will end. */
@@ -58,7 +58,7 @@ export class SocketConnection implements SwimConnection {
 
   async send(frame: Uint8Array): Promise<void> {
     if (this.#isClosing || this.#socket.destroyed) throw this.reason;
-    this.#cutAfter(this.#options.timeoutMs);
+    this.#destroyAfter(this.#options.timeoutMs);
     const { promise, resolve, reject } = withResolvers<undefined>();
     this.#socket.write(frame, (error) => {
       if (error) reject(this.#reason ?? toSocketError(error));
@@ -113,7 +113,7 @@ export class SocketConnection implements SwimConnection {
   }
 
   /** Destroys the connection after a timeout, replacing any earlier deadline. */
-  #cutAfter(timeoutMs: number): void {
+  #destroyAfter(timeoutMs: number): void {
     clearTimeout(this.#deadline);
     this.#deadline = setTimeout(
       () => this.destroy(new SocketError("timeout", `the stream took longer than ${timeoutMs} ms`)),

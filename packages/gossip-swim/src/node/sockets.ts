@@ -66,7 +66,7 @@ async function openBoth(settings: SwimSocketsSettings): Promise<SwimSockets> {
   return new Sockets({ settings, counts, packets, server, listener, address });
 }
 
-interface Parts {
+interface SocketsDependencies {
   readonly settings: SwimSocketsSettings;
   readonly counts: ReturnType<typeof createCounts>;
   readonly packets: PacketSocket;
@@ -77,15 +77,15 @@ interface Parts {
 
 class Sockets implements SwimSockets {
   readonly address: Address;
-  readonly #parts: Parts;
+  readonly #deps: SocketsDependencies;
   readonly #connections = new Set<SocketConnection>();
   #inboundBytes = 0;
   #isClosed = false;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.address = parts.address;
-    const { settings, server, packets, counts } = parts;
+  constructor(deps: SocketsDependencies) {
+    this.#deps = deps;
+    this.address = deps.address;
+    const { settings, server, packets, counts } = deps;
     packets.receive((from, bytes) => {
       settings.guard.call("onPacket", () => settings.onPacket(from, bytes));
     });
@@ -95,7 +95,7 @@ class Sockets implements SwimSockets {
   }
 
   send(to: Address, bytes: Uint8Array): void {
-    this.#parts.packets.send(to, bytes);
+    this.#deps.packets.send(to, bytes);
   }
 
   /** Opens a stream. A failed attempt leaves nothing open. */
@@ -105,8 +105,8 @@ class Sockets implements SwimSockets {
   ): Promise<SwimConnection> {
     if (this.#isClosed) throw new SocketError("closed", "the sockets are closed");
     if (signal?.aborted === true) throw aborted(signal);
-    const socket = begin(to);
-    const timeoutMs = this.#parts.settings.streamTimeoutMs;
+    const socket = openSocket(to);
+    const timeoutMs = this.#deps.settings.streamTimeoutMs;
     const connection = new SocketConnection(socket, {
       remote: to,
       timeoutMs,
@@ -123,12 +123,12 @@ class Sockets implements SwimSockets {
   }
 
   counts(): SwimSocketsCounts {
-    return { ...this.#parts.counts };
+    return { ...this.#deps.counts };
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const closed = Promise.all([this.#parts.packets.close(), this.#parts.listener.close()]);
+    const closed = Promise.all([this.#deps.packets.close(), this.#deps.listener.close()]);
     const reason = new SocketError("closed", "the sockets are closed");
     for (const connection of this.#connections) connection.destroy(reason);
     await closed;
@@ -136,10 +136,10 @@ class Sockets implements SwimSockets {
   }
 
   #accept(socket: Socket): void {
-    const { settings, counts } = this.#parts;
+    const { settings, counts } = this.#deps;
     counts.connectionsAccepted += 1;
     let heldBytes = 0;
-    const mayHold = (bytes: number): boolean => {
+    const mayBuffer = (bytes: number): boolean => {
       if (this.#inboundBytes + bytes > settings.inboundBytesMax) {
         counts.connectionsTooBusy += 1;
         return false;
@@ -150,7 +150,7 @@ class Sockets implements SwimSockets {
     };
     const remote = { host: unmapHost(socket.remoteAddress ?? ""), port: socket.remotePort ?? 0 };
     const timeoutMs = settings.streamTimeoutMs;
-    const connection = new SocketConnection(socket, { remote, timeoutMs, mayBuffer: mayHold });
+    const connection = new SocketConnection(socket, { remote, timeoutMs, mayBuffer });
     this.#keep(connection);
     void connection.gone.then(() => (this.#inboundBytes -= heldBytes));
     const guard = new CallbackGuard((error, what) => {
@@ -166,7 +166,7 @@ class Sockets implements SwimSockets {
   }
 }
 
-function begin({ host, port }: Address): Socket {
+function openSocket({ host, port }: Address): Socket {
   if (typeof host !== "string")
     throw new SocketError("invalid-argument", "an address must be { host, port }");
   try {

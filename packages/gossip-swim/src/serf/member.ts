@@ -175,7 +175,7 @@ class SerfNode implements SerfMember {
 
   async join(seeds: readonly (Address | string)[], options?: CallOptions): Promise<number> {
     const reached = await this.driver.join(seeds, options);
-    this.serf.stay();
+    this.serf.broadcastJoinIntent();
     return reached;
   }
 
@@ -203,7 +203,7 @@ class SerfNode implements SerfMember {
     const asked = { ...ownMessage(name, payload), timeoutMs, wantsAck: acks, relays, names, tags };
     let stop = (): void => undefined;
     const start = (answers: ReadableStreamDefaultController<SerfAnswer>): void => {
-      const query = this.serf.ask(asked, (answer) => {
+      const query = this.serf.startQuery(asked, (answer) => {
         answers.enqueue(answer);
       });
       this.#handle(() => {
@@ -218,7 +218,7 @@ class SerfNode implements SerfMember {
         clearTimeout(timer);
         signal?.removeEventListener("abort", end);
         this.#openQueries.delete(end);
-        this.serf.stopAsking(query);
+        this.serf.stopQuery(query);
       };
       this.#openQueries.add(end);
       signal?.addEventListener("abort", end);

@@ -57,28 +57,28 @@ export class TableStore {
 
   /** Forgets deletions from before a time, and all entries of owners for which `isGone` returns true. */
   forget(beforeMs: number, isGone: (owner: string) => boolean): void {
-    for (const [place, entry] of this.#entries) {
+    for (const [entryKey, entry] of this.#entries) {
       if ((entry.deletedMs ?? Infinity) >= beforeMs && !isGone(entry.owner)) continue;
-      this.#toggleDigest(place, entry);
-      this.#entries.delete(place);
+      this.#toggleDigest(entryKey, entry);
+      this.#entries.delete(entryKey);
     }
   }
 
   #set(entry: TableEntry): void {
-    const place = entryKeyOf(entry);
-    const before = this.#entries.get(place);
-    if (before !== undefined) this.#toggleDigest(place, before);
-    this.#entries.set(place, entry);
-    this.#toggleDigest(place, entry);
+    const entryKey = entryKeyOf(entry);
+    const before = this.#entries.get(entryKey);
+    if (before !== undefined) this.#toggleDigest(entryKey, before);
+    this.#entries.set(entryKey, entry);
+    this.#toggleDigest(entryKey, entry);
     this.#onStored(entry);
   }
 
   // Adds an entry to the digest or removes it. Tombstones are excluded, because nodes expire them at different times.
-  #toggleDigest(place: string, { time, owner, value }: TableEntry): void {
+  #toggleDigest(entryKey: string, { time, owner, value }: TableEntry): void {
     if (value === undefined) return;
     // Includes the value, because a restarted owner may write a different value with the same Lamport time.
-    const content = hashOfText(`${place} ${owner}`) ^ hashOfBytes(value);
-    this.digest.toggle(hashOfText(place), mix32(content + Math.imul(time, 0x9e3779b1)));
+    const content = hashOfText(`${entryKey} ${owner}`) ^ hashOfBytes(value);
+    this.digest.toggle(hashOfText(entryKey), mix32(content + Math.imul(time, 0x9e3779b1)));
   }
 }
 

@@ -115,10 +115,10 @@ export function createCluster(options: ClusterOptions) {
   }
 
   function pump(node: SimulatedNode, core: SwimCore): void {
-    for (const effect of core.drain()) carryOut(node, effect);
+    for (const effect of core.drain()) executeEffect(node, effect);
   }
 
-  function carryOut(node: SimulatedNode, effect: Effect): void {
+  function executeEffect(node: SimulatedNode, effect: Effect): void {
     const { life, name } = node;
     switch (effect.type) {
       case "send-packet":

@@ -50,7 +50,7 @@ export class Admission {
         this.#waiting.delete(`${kind} ${id}`);
     }
     if ((yield* this.#put(change)) !== undefined) {
-      yield* this.#takeApart(change);
+      yield* this.#splitChange(change);
       // The first attempt frees the addresses of the items' old versions, so that two items can swap addresses in the second.
       yield* this.#tryWaiting();
     }
@@ -59,7 +59,7 @@ export class Admission {
   }
 
   /** Splits a refused change: applies its removals, which cannot be refused, and marks all other items as pending. */
-  *#takeApart({ networks = {}, members = {}, services = {} }: NetworkChange): Steps<void> {
+  *#splitChange({ networks = {}, members = {}, services = {} }: NetworkChange): Steps<void> {
     for (const value of networks.put ?? []) this.#wait({ kind: "network", value });
     for (const value of members.put ?? []) this.#wait({ kind: "member", value });
     for (const value of services.put ?? []) this.#wait({ kind: "service", value });

@@ -18,14 +18,14 @@ export function* compare(found: readonly Resource[], wanted: ResourceSet): Steps
   }
   // The remaining resources are not wanted.
   for (const before of present.values()) changes.push({ before, after: undefined });
-  return withLosses(changes, wanted);
+  return withDroppedResources(changes, wanted);
 }
 
 /**
  * Adds resources that the kernel drops as a side effect: a bridge loses its neighbours when its MAC address changes,
  * and a new tunnel has no forwarding entries.
  */
-export function withLosses(
+export function withDroppedResources(
   changes: readonly ResourceChange[],
   wanted: ResourceSet,
 ): ResourceChange[] {

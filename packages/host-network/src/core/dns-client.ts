@@ -24,19 +24,19 @@ export function identifyDnsClient(model: NetworkModel, address: string): DnsClie
   const owner = model.claims.get(addressClaim(network.id, address));
   const member = owner?.kind === "member" ? model.members.get(owner.id) : undefined;
   const networkIds = member === undefined ? [network.id] : networksOf(model, member);
-  const hasWayOut = networkIds.some((id) => model.networks.get(id)?.internal === false);
-  return { networkIds, hasExternalAccess: hasWayOut, member, resolvers: member?.resolvers };
+  const hasExternalAccess = networkIds.some((id) => model.networks.get(id)?.internal === false);
+  return { networkIds, hasExternalAccess, member, resolvers: member?.resolvers };
 }
 
 /** Whether this host may forward a member's query to a server. The host can reach more than the member, such as its own loopback addresses. */
-export function mayForwardTo(model: NetworkModel, asker: DnsClient, server: string): boolean {
+export function mayForwardTo(model: NetworkModel, client: DnsClient, server: string): boolean {
   const address = toIpv4(model, server);
   if (address === undefined)
-    return asker.hasExternalAccess && (parseIpv6(server) ?? 0n) >= IPV6_LOCAL_END;
+    return client.hasExternalAccess && (parseIpv6(server) ?? 0n) >= IPV6_LOCAL_END;
   if (/^(0|127)\./.test(address)) return false;
   const network = networkAt(model, address);
-  if (network === undefined) return asker.hasExternalAccess;
-  return network.address !== address && asker.networkIds.includes(network.id);
+  if (network === undefined) return client.hasExternalAccess;
+  return network.address !== address && client.networkIds.includes(network.id);
 }
 
 /** The end of the range that contains `::`, `::1` and IPv4-mapped addresses. */

@@ -73,7 +73,7 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     const owner = model.claims.get(addressClaim(networkId, ipv4));
     return owner?.kind === kind ? owner.id : undefined;
   };
-  const standsIn = (member: Member, serviceId: string): boolean =>
+  const isServingFallback = (member: Member, serviceId: string): boolean =>
     member.standby === true && servingMembers(context, serviceId).includes(member);
   const streams: Flow[] = [];
   const others: Flow[] = [];
@@ -90,7 +90,10 @@ export function* findStaleFlows(flows: readonly Flow[], context: FlowContext): S
     const member = model.members.get(ownerOf(target, "member") ?? "");
     if (!flow.isTranslated) untranslated.set(`${destination} ${port}`, flow);
     else if (member === undefined) gone.add(target);
-    else if (member.serviceId !== serviceId || !(isReady(member) || standsIn(member, serviceId)))
+    else if (
+      member.serviceId !== serviceId ||
+      !(isReady(member) || isServingFallback(member, serviceId))
+    )
       (flow.isStream ? streams : others).push(flow);
   }
   return { leaving: [...streams, ...others], gone, untranslated: [...untranslated.values()] };

@@ -32,10 +32,10 @@ export function resolveName(
     return resolveAddress(directory.model, reverse.slice(1).reverse().join("."), networkIds);
   }
   if (IPV6_REVERSE.test(name)) return resolveIpv6Address(directory.model, name, networkIds);
-  for (const reading of readingsOf(directory.model, name, networkIds)) {
-    const [networkId, plainName] = reading;
+  for (const candidate of nameCandidates(directory.model, name, networkIds)) {
+    const [networkId, plainName] = candidate;
     const own =
-      member?.replica === undefined ? undefined : addressesForReplica(directory, member, reading);
+      member?.replica === undefined ? undefined : addressesForReplica(directory, member, candidate);
     const found = own ?? addressesOf(directory, networkId, plainName);
     if (found === undefined) continue;
     const addresses =
@@ -46,14 +46,14 @@ export function resolveName(
   return { kind: "not-ours" };
 }
 
-type Reading = readonly [networkId: string, name: string];
+type NameCandidate = readonly [networkId: string, name: string];
 
 /** What a name can mean, best first: itself in each network, then `NAME.DOMAIN` in the network with that domain. */
-function* readingsOf(
+function* nameCandidates(
   { networks }: NetworkModel,
   name: string,
   networkIds: readonly string[],
-): Iterable<Reading> {
+): Iterable<NameCandidate> {
   const searched = networkIds
     .flatMap((id) => networks.get(id) ?? [])
     .filter(({ routingOnly }) => routingOnly !== true)
@@ -137,7 +137,7 @@ function addressesOfService(directory: ServiceDirectory, networkId: string, id: 
 function addressesForReplica(
   directory: ServiceDirectory,
   self: Member,
-  [networkId, name]: Reading,
+  [networkId, name]: NameCandidate,
 ): string[] | undefined {
   const { serviceId = "", replica } = self;
   const key = nameKey(networkId, name);

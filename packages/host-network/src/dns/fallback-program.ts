@@ -14,7 +14,7 @@ import { NameServer } from "./server.ts";
  * @param args The arguments that the program got after its `command`.
  * @throws if the file cannot be read, or the port is in use.
  */
-export async function runNameStandIn([file = "", fd]: readonly string[]): Promise<void> {
+export async function runFallbackDns([file = "", fd]: readonly string[]): Promise<void> {
   const replaced = new Promise((resolve) => {
     watchFile(file, { interval: FALLBACK_DNS_POLL_MS }, resolve);
   });

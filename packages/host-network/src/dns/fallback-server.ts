@@ -4,7 +4,7 @@ import { readFile, readdir, readlink, rm } from "node:fs/promises";
 import type { HostNetworkClock } from "../clock.ts";
 import type { ServiceDirectory } from "../core/directory.ts";
 import { NAMES_SAVED_PER_SECOND, NAMES_SAVE_INTERVAL_MS } from "../limits.ts";
-import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
+import type { HostNetworkLogger, FallbackDnsOptions } from "../options.ts";
 import { writeNames } from "./names-file.ts";
 
 /** A shell script that runs the program when stdin closes, which also happens if this process is killed. A line on stdin makes it exit without running the program. */
@@ -12,14 +12,14 @@ const WHEN_INPUT_ENDS = 'read -r _ || exec "$@"';
 
 const SOCKET_FD = 3;
 
-export interface StandInParts {
+export interface FallbackDnsDependencies {
   readonly resolvers: readonly string[] | undefined;
   readonly clock: HostNetworkClock;
   readonly logger: HostNetworkLogger;
 }
 
 /** Starts the fallback DNS server, for a process that cannot call `createHostNetwork` yet. It exits immediately if one is already running. */
-export function startNameStandIn({ command, file }: NameStandInOptions): void {
+export function startFallbackDns({ command, file }: FallbackDnsOptions): void {
   if (!existsSync(file)) return;
   const [program, ...args] = command;
   spawn(program, [...args, file], { cwd: "/", detached: true, stdio: "ignore" })
@@ -29,9 +29,9 @@ export function startNameStandIn({ command, file }: NameStandInOptions): void {
 
 /** Prepares the fallback DNS server, which takes over when this process exits. Saves the names to a file, and keeps a waiting shell that holds the server's UDP socket, so that queries queue there while the fallback starts. */
 export class FallbackDnsServer {
-  readonly #options: NameStandInOptions;
+  readonly #options: FallbackDnsOptions;
   readonly #directory: ServiceDirectory;
-  readonly #parts: StandInParts;
+  readonly #deps: FallbackDnsDependencies;
   #shell: ChildProcess | undefined;
   #port = 0;
   #isSaved = false;
@@ -39,10 +39,14 @@ export class FallbackDnsServer {
   /** Set while the last save is too recent for another one. */
   #cancelPause: (() => void) | undefined;
 
-  constructor(options: NameStandInOptions, directory: ServiceDirectory, parts: StandInParts) {
+  constructor(
+    options: FallbackDnsOptions,
+    directory: ServiceDirectory,
+    deps: FallbackDnsDependencies,
+  ) {
     this.#options = options;
     this.#directory = directory;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   /** Schedules a save of the names. Call it after each change of the directory. */
@@ -76,7 +80,7 @@ export class FallbackDnsServer {
     const { members, services } = this.#directory.model;
     const ofSizeMs = ((members.size + services.size) * 1000) / NAMES_SAVED_PER_SECOND;
     const pauseMs = Math.max(ofSizeMs, NAMES_SAVE_INTERVAL_MS);
-    this.#cancelPause = this.#parts.clock.setTimer(pauseMs, () => {
+    this.#cancelPause = this.#deps.clock.setTimer(pauseMs, () => {
       this.#cancelPause = undefined;
       this.#saveSoon();
     });
@@ -84,7 +88,7 @@ export class FallbackDnsServer {
 
   #save(): void {
     this.#isSaved = true;
-    const settings = { port: this.#port, resolvers: this.#parts.resolvers };
+    const settings = { port: this.#port, resolvers: this.#deps.resolvers };
     this.#saving = this.#saving
       .then(() => writeNames(this.#options.file, this.#directory, settings))
       .catch((error: unknown) => {
@@ -114,7 +118,7 @@ export class FallbackDnsServer {
 
   #warn(error: unknown): undefined {
     const message = "names may not resolve while this process is away; trying again later";
-    this.#parts.logger.warn(message, { error: String(error) });
+    this.#deps.logger.warn(message, { error: String(error) });
   }
 }
 

@@ -19,7 +19,7 @@ export class Forwarder {
   }
 
   /** Forwards a query. Resolves to `undefined` if no server gave a usable response, or if too many queries are in progress. */
-  async ask(
+  async forward(
     query: Buffer,
     transport: "tcp" | "udp",
     servers: readonly string[] = this.#servers(),
@@ -28,7 +28,7 @@ export class Forwarder {
     this.#inFlight += 1;
     try {
       for (const server of servers) {
-        const ask = transport === "udp" ? askOverUdp : askOverTcp;
+        const ask = transport === "udp" ? queryOverUdp : queryOverTcp;
         const response = await ask(parseServer(server), query);
         if (response === undefined || response.length < HEADER_BYTES) continue;
         const code = response.readUInt8(3) & 0x0f;
@@ -57,7 +57,7 @@ export function parseServer(text: string): Server {
 }
 
 /** Uses a random id and a new port for each query, which protects against forged responses. */
-function askOverUdp({ host, port }: Server, query: Buffer): Promise<Buffer | undefined> {
+function queryOverUdp({ host, port }: Server, query: Buffer): Promise<Buffer | undefined> {
   const id = randomInt(65_536);
   return new Promise((resolve) => {
     const socket = createSocket(host.includes(":") ? "udp6" : "udp4");
@@ -83,7 +83,7 @@ function askOverUdp({ host, port }: Server, query: Buffer): Promise<Buffer | und
   });
 }
 
-function askOverTcp({ host, port }: Server, query: Buffer): Promise<Buffer | undefined> {
+function queryOverTcp({ host, port }: Server, query: Buffer): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: DNS_FORWARD_TIMEOUT_MS });
     const end = (response?: Buffer): void => {

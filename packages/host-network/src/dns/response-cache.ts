@@ -10,7 +10,7 @@ interface Entry {
   /** Where the records begin. All have the same length. */
   readonly recordsAt: number;
   readonly records: number;
-  turn: number;
+  rotation: number;
 }
 
 /** Caches recent responses to skip decoding, lookup and encoding. Clients query the same few names repeatedly. */
@@ -25,8 +25,8 @@ export class ResponseCache {
     const copy = Buffer.from(response);
     copy.writeUInt16BE(query.readUInt16BE(0));
     if (records < 2) return copy;
-    entry.turn = (entry.turn + 1) % records;
-    const firstAt = recordsAt + (entry.turn * (response.length - recordsAt)) / records;
+    entry.rotation = (entry.rotation + 1) % records;
+    const firstAt = recordsAt + (entry.rotation * (response.length - recordsAt)) / records;
     const moved = response.copy(copy, recordsAt, firstAt);
     response.copy(copy, recordsAt + moved, recordsAt, firstAt);
     return copy;
@@ -40,7 +40,7 @@ export class ResponseCache {
     const records = response.readUInt16BE(6);
     // Names that have several records contain no zero byte.
     const recordsAt = response.indexOf(0, HEADER_BYTES) + QUESTION_END_BYTES;
-    this.#entries.set(keyOf(client, query), { response, recordsAt, records, turn: 0 });
+    this.#entries.set(keyOf(client, query), { response, recordsAt, records, rotation: 0 });
   }
 
   clear(): void {

@@ -118,22 +118,22 @@ export class NameServer {
       send(known);
       return;
     }
-    const asker = identifyDnsClient(this.#directory.model, client.address);
-    const answer = resolveName(this.#directory, query.question, asker);
+    const dnsClient = identifyDnsClient(this.#directory.model, client.address);
+    const answer = resolveName(this.#directory, query.question, dnsClient);
     if (answer.kind !== "not-ours") {
-      const turned =
+      const rotated =
         answer.kind === "addresses" && answer.isOrdered !== true
           ? { kind: answer.kind, addresses: this.#rotate(answer.addresses) }
           : answer;
-      const response = encodeAnswer(query, turned, bytesMax(query, client.transport));
+      const response = encodeAnswer(query, rotated, bytesMax(query, client.transport));
       if (isDatagram) this.#cache.put(client.address, bytes, response);
       send(response);
-    } else if (asker.hasExternalAccess || asker.resolvers !== undefined) {
-      const own = asker.resolvers?.filter((each) =>
-        mayForwardTo(this.#directory.model, asker, each),
+    } else if (dnsClient.hasExternalAccess || dnsClient.resolvers !== undefined) {
+      const own = dnsClient.resolvers?.filter((each) =>
+        mayForwardTo(this.#directory.model, dnsClient, each),
       );
       void this.#forwarder
-        .ask(bytes, client.transport, own)
+        .forward(bytes, client.transport, own)
         .then((response) => send(response ?? encodeFailure(query, "server-failure")));
     } else {
       send(encodeFailure(query, "no-such-name"));

@@ -18,7 +18,7 @@ export interface CoprocessProtocol {
  */
 export class Coprocess {
   readonly #system: HostSystem;
-  readonly #dialect: CoprocessProtocol;
+  readonly #protocol: CoprocessProtocol;
   #running: RunningProgram | undefined;
   #output = "";
   #lines = 0;
@@ -26,9 +26,9 @@ export class Coprocess {
   #settle: ((hasAnswered: boolean) => void) | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(system: HostSystem, dialect: CoprocessProtocol) {
+  constructor(system: HostSystem, protocol: CoprocessProtocol) {
     this.#system = system;
-    this.#dialect = dialect;
+    this.#protocol = protocol;
   }
 
   /** Characters that were sent since the program last started. */
@@ -38,7 +38,7 @@ export class Coprocess {
 
   /** Sends lines. Resolves with the program's output, and the number of the first line. */
   send(lines: readonly string[]): Promise<{ readonly output: string; readonly firstLine: number }> {
-    const answer = this.#last.then(() => this.#say(lines));
+    const answer = this.#last.then(() => this.#runBatch(lines));
     this.#last = answer.catch(() => undefined);
     return answer;
   }
@@ -50,13 +50,13 @@ export class Coprocess {
     this.#running = undefined;
   }
 
-  async #say(
+  async #runBatch(
     lines: readonly string[],
   ): Promise<{ readonly output: string; readonly firstLine: number }> {
     const running = (this.#running ??= this.#start());
     const firstLine = this.#lines + 1;
     this.#lines += lines.length + 1;
-    const { text, seen } = this.#dialect.end(this.#lines);
+    const { text, seen } = this.#protocol.end(this.#lines);
     this.#output = "";
     const hasAnswered = await new Promise<boolean>((resolve) => {
       const timer = setTimeout(() => {
@@ -77,11 +77,11 @@ export class Coprocess {
       running.write(input);
     });
     if (hasAnswered) return { output: this.#output.replace(seen, ""), firstLine };
-    throw new Error(`${this.#dialect.program} ended: ${this.#output.trim() || "without output"}`);
+    throw new Error(`${this.#protocol.program} ended: ${this.#output.trim() || "without output"}`);
   }
 
   #start(): RunningProgram {
-    const { program, args } = this.#dialect;
+    const { program, args } = this.#protocol;
     this.#lines = 0;
     this.#chars = 0;
     const running = this.#system.start(program, args, {

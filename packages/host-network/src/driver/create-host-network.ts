@@ -23,7 +23,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   const checked = checkOptions(options);
   const { system = createHostSystem(), clock = createSystemClock(), logger = silent } = options;
   const basics = await probeCapabilities(system, { ...checked, dnsPort: DNS_PORT_PREFERRED });
-  if (!basics.overlay) return createUnableHostNetwork(basics);
+  if (!basics.overlay) return createUnsupportedHostNetwork(basics);
   const { underlayAddress, devicePrefix } = checked;
   const [underlay, ipv6, noWireGuard, keys] = await Promise.all([
     findUnderlay(system, underlayAddress),
@@ -44,8 +44,8 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
   const unlock = await lockTable(checked.table);
   if (noWireGuard === undefined) options.onWireGuardKey?.(privateKey);
   const { resolvers, standIn, partial = false } = options;
-  const parts = { config, capabilities, resolvers, system, clock, logger, underlay, unlock };
-  const network = new HostNetworkDriver({ ...parts, privateKey, partial, standIn });
+  const deps = { config, capabilities, resolvers, system, clock, logger, underlay, unlock };
+  const network = new HostNetworkDriver({ ...deps, privateKey, partial, standIn });
   try {
     await network.start();
     return network;
@@ -58,7 +58,7 @@ export async function createHostNetwork(options: HostNetworkOptions): Promise<Ho
 const silent: HostNetworkLogger = { info: () => undefined, warn: () => undefined };
 
 /** Used on hosts that do not support overlay networks. */
-function createUnableHostNetwork(capabilities: HostCapabilities): HostNetwork {
+function createUnsupportedHostNetwork(capabilities: HostCapabilities): HostNetwork {
   const refuse = (): Promise<void> => {
     const message = `this host does not support overlay networks: ${capabilities.reason ?? ""}`;
     return Promise.reject(new HostNetworkError("unsupported", message.trim()));

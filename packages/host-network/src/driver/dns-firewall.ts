@@ -1,6 +1,6 @@
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 
-type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
+type DnsFirewallDependencies = Pick<HostNetworkDependencies, "system" | "config" | "logger">;
 
 /** A chain in the output of `nft -j`. */
 interface Chain {
@@ -16,12 +16,12 @@ interface Chain {
  * input hook, so each one that drops by default gets a rule.
  */
 export class DnsFirewall {
-  readonly #parts: Parts;
+  readonly #deps: DnsFirewallDependencies;
   /** The last failures, so that each is logged only once. */
   #failures: readonly string[] = [];
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: DnsFirewallDependencies) {
+    this.#deps = deps;
   }
 
   /** Adds the rules. A firewall that cannot be changed is only logged: it may let the queries pass anyway, and must not stop the networks. */
@@ -29,7 +29,7 @@ export class DnsFirewall {
     const failures = [...(await this.#setIptables(true)), ...(await this.#setNftables(true))];
     if (failures.some((failure) => !this.#failures.includes(failure))) {
       const message = "could not open the firewall for DNS; accept the queries of members there";
-      this.#parts.logger.warn(message, { failures });
+      this.#deps.logger.warn(message, { failures });
     }
     this.#failures = failures;
   }
@@ -40,12 +40,12 @@ export class DnsFirewall {
   }
 
   get #comment(): string {
-    return `${this.#parts.config.table}-dns`;
+    return `${this.#deps.config.table}-dns`;
   }
 
   /** Adds or removes the iptables rule. This also covers ufw and iptables-legacy. */
   async #setIptables(isWanted: boolean): Promise<string[]> {
-    const { system, config } = this.#parts;
+    const { system, config } = this.#deps;
     const { output } = await system.run("iptables", ["-w", "-S", "INPUT"]);
     const isThere = output.includes(` --comment ${this.#comment} `);
     // Another chain may drop the rest.
@@ -56,7 +56,7 @@ export class DnsFirewall {
   }
 
   async #setNftables(isWanted: boolean): Promise<string[]> {
-    const { system, config } = this.#parts;
+    const { system, config } = this.#deps;
     const comment = `comment "${this.#comment}"`;
     // Without the original port: nft would list that in a form that it cannot load.
     const rule = `iifname "${config.devicePrefix}-*" ip daddr 127.0.0.1 ct status dnat accept ${comment}`;
@@ -75,7 +75,7 @@ export class DnsFirewall {
 
   /** Lists the input chains, except those of iptables, which cannot parse all nftables rules. */
   async #inputChains(): Promise<readonly Chain[]> {
-    const { system, config } = this.#parts;
+    const { system, config } = this.#deps;
     const { exitCode, output } = await system.run("nft", ["-j", "list", "chains"]);
     if (exitCode !== 0) return [];
     const { nftables } = JSON.parse(output) as { nftables: readonly { chain?: Chain }[] };
@@ -86,7 +86,7 @@ export class DnsFirewall {
   }
 
   async #run(program: string, args: readonly string[]): Promise<string[]> {
-    const { exitCode, errors } = await this.#parts.system.run(program, args);
+    const { exitCode, errors } = await this.#deps.system.run(program, args);
     return exitCode === 0 ? [] : [`${program}: ${errors.trim()}`];
   }
 }

@@ -2,11 +2,12 @@ import { REPAIR_SCOPES, classifyLinkEvent, classifyRuleEvent } from "../core/rea
 import type { RepairScope, EventContext } from "../core/read-events.ts";
 import { MONITOR_OUTPUT_CHARS_MAX, REPAIR_DELAY_MS } from "../limits.ts";
 import type { RunningProgram } from "../system.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 
-export interface DamageWatchParts extends EventContext, Pick<HostNetworkParts, "system" | "clock"> {
+export interface DriftMonitorDependencies
+  extends EventContext, Pick<HostNetworkDependencies, "system" | "clock"> {
   /** Must not reject. Calls do not overlap. */
-  readonly repair: (damage: RepairScope) => Promise<void>;
+  readonly repair: (scope: RepairScope) => Promise<void>;
 }
 
 const MONITORS = [
@@ -24,16 +25,16 @@ const UNTIL_INPUT_ENDS = 'exec 3<&0; (read -r _ <&3; kill $$) >/dev/null 2>&1 & 
 
 /** Follows the kernel's events, and starts a repair when another program removes rules or devices. */
 export class DriftMonitor {
-  readonly #parts: DamageWatchParts;
+  readonly #deps: DriftMonitorDependencies;
   readonly #running = new Map<Monitor, RunningProgram>();
   /** Monitors whose output has exceeded the limit. */
   readonly #grown = new Set<Monitor>();
-  #damage: RepairScope | undefined;
+  #scope: RepairScope | undefined;
   /** Set from the first event until the repair has ended. */
   #cancelRepair: (() => void) | undefined;
 
-  constructor(parts: DamageWatchParts) {
-    this.#parts = parts;
+  constructor(deps: DriftMonitorDependencies) {
+    this.#deps = deps;
   }
 
   /** Starts the monitors that do not run. */
@@ -57,7 +58,7 @@ export class DriftMonitor {
   stop(): void {
     for (const program of this.#running.values()) program.close();
     this.#running.clear();
-    this.#damage = undefined;
+    this.#scope = undefined;
     this.#cancelRepair?.();
     this.#cancelRepair = undefined;
   }
@@ -67,14 +68,14 @@ export class DriftMonitor {
     let chars = 0;
     this.#grown.delete(monitor);
     const args = ["-c", UNTIL_INPUT_ENDS, "sh", ...monitor.command];
-    const program = this.#parts.system.start("sh", args, {
+    const program = this.#deps.system.start("sh", args, {
       onOutput: (text) => {
         if (this.#running.get(monitor) !== program) return;
         chars += text.length;
         if (chars > MONITOR_OUTPUT_CHARS_MAX) this.#grown.add(monitor);
         const lines = (rest + text).split("\n");
         rest = lines.pop() ?? "";
-        for (const line of lines) this.#report(monitor.judge(line, this.#parts));
+        for (const line of lines) this.#report(monitor.judge(line, this.#deps));
       },
       onEnd: () => {
         if (this.#running.get(monitor) === program) this.#running.delete(monitor);
@@ -83,17 +84,17 @@ export class DriftMonitor {
     this.#running.set(monitor, program);
   }
 
-  #report(damage: RepairScope | undefined): void {
-    if (damage === undefined) return;
-    this.#damage = REPAIR_SCOPES.findLast((each) => each === damage || each === this.#damage);
-    this.#cancelRepair ??= this.#parts.clock.setTimer(REPAIR_DELAY_MS, () => void this.#repair());
+  #report(scope: RepairScope | undefined): void {
+    if (scope === undefined) return;
+    this.#scope = REPAIR_SCOPES.findLast((each) => each === scope || each === this.#scope);
+    this.#cancelRepair ??= this.#deps.clock.setTimer(REPAIR_DELAY_MS, () => void this.#repair());
   }
 
   async #repair(): Promise<void> {
-    const damage = this.#damage;
-    this.#damage = undefined;
-    if (damage !== undefined) await this.#parts.repair(damage);
+    const scope = this.#scope;
+    this.#scope = undefined;
+    if (scope !== undefined) await this.#deps.repair(scope);
     this.#cancelRepair = undefined;
-    this.#report(this.#damage);
+    this.#report(this.#scope);
   }
 }

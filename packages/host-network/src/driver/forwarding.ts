@@ -10,7 +10,7 @@ export const FORWARDING = {
   ip6: { setting: "net/ipv6/conf/all/forwarding", set: "unrouted6" },
 } as const;
 
-interface Parts {
+interface ForwardingDependencies {
   readonly system: HostSystem;
   /** The elements of each set have the name of that set as their subject. */
   readonly resources: ResourceSet;
@@ -18,7 +18,7 @@ interface Parts {
 
 /** Takes over from an earlier process, which left these resources. */
 export function adoptForwarding(
-  { resources }: Parts,
+  { resources }: ForwardingDependencies,
   family: Family,
   left: readonly Resource[],
 ): void {
@@ -31,7 +31,10 @@ export function adoptForwarding(
  * Enables IP forwarding on this host, which members need as their gateway. If it was disabled, the host must still not
  * forward packets between its other devices, so these are added to the set.
  */
-export async function startForwarding({ system, resources }: Parts, family: Family): Promise<void> {
+export async function startForwarding(
+  { system, resources }: ForwardingDependencies,
+  family: Family,
+): Promise<void> {
   const { setting, set } = FORWARDING[family];
   if ((await system.readSetting(setting)) !== "0") return;
   const links = await listLinks(system, "-d", "-j", "link", "show");
@@ -46,7 +49,10 @@ export async function startForwarding({ system, resources }: Parts, family: Fami
 }
 
 /** Disables IP forwarding if this package has enabled it, unless the host has other bridges, which may need it. */
-export async function stopForwarding({ system, resources }: Parts, family: Family): Promise<void> {
+export async function stopForwarding(
+  { system, resources }: ForwardingDependencies,
+  family: Family,
+): Promise<void> {
   const { setting, set } = FORWARDING[family];
   if (resources.of(set).length === 0) return;
   const links = await listLinks(system, "-d", "-j", "link", "show");

@@ -34,7 +34,7 @@ import type {
 import { DriftMonitor } from "./drift-monitor.ts";
 import { Kernel } from "./kernel.ts";
 import { MemberMtus } from "./member-mtu.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { Reconciler, incomplete } from "./reconciler.ts";
 import { redirectInside } from "./redirect.ts";
@@ -46,7 +46,7 @@ import { FlowCleaner } from "./stale-flows.ts";
 /** Implements {@link HostNetwork}: keeps the desired state and applies it to the kernel. */
 export class HostNetworkDriver implements HostNetwork {
   readonly capabilities: HostCapabilities;
-  readonly #parts: HostNetworkParts;
+  readonly #deps: HostNetworkDependencies;
   readonly #model = new NetworkModel((network) => mustBeSupported(network, this.capabilities));
   readonly #admission = new Admission(this.#model);
   readonly #wanted: HostResources;
@@ -54,11 +54,11 @@ export class HostNetworkDriver implements HostNetwork {
   readonly #kernel: Kernel;
   readonly #reconciler: Reconciler;
   readonly #names: NameServer;
-  readonly #standIn: FallbackDnsServer | undefined;
+  readonly #fallbackDns: FallbackDnsServer | undefined;
   readonly #flows: FlowCleaner;
-  readonly #watch: DriftMonitor;
+  readonly #driftMonitor: DriftMonitor;
   readonly #memberMtus: MemberMtus;
-  readonly #rounds = new ChangeBatcher(() => this.#round());
+  readonly #batcher = new ChangeBatcher(() => this.#round());
   readonly #subscribers = new Set<() => void>();
   #obstacles: readonly HostNetworkObstacle[] = [];
   /** The problems and obstacles that the subscribers know. */
@@ -71,28 +71,28 @@ export class HostNetworkDriver implements HostNetwork {
   #hasChange = false;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: HostNetworkParts) {
-    const { config, system } = parts;
-    this.#parts = parts;
-    this.capabilities = parts.capabilities;
-    this.#ports = new PublishedPorts(this.#model, parts);
+  constructor(deps: HostNetworkDependencies) {
+    const { config, system } = deps;
+    this.#deps = deps;
+    this.capabilities = deps.capabilities;
+    this.#ports = new PublishedPorts(this.#model, deps);
     this.#wanted = new HostResources(config, this.#model, (port) => this.#ports.takenAt(port));
-    this.#kernel = new Kernel(system, config, parts.privateKey);
+    this.#kernel = new Kernel(system, config, deps.privateKey);
     const { resources } = this.#wanted;
-    this.#reconciler = new Reconciler({ ...parts, kernel: this.#kernel, resources });
+    this.#reconciler = new Reconciler({ ...deps, kernel: this.#kernel, resources });
     const isReady = (member: Member): boolean => this.#wanted.isReady(member);
-    this.#memberMtus = new MemberMtus(parts, this.#model.networks);
-    const forwarder = new Forwarder(followHostResolvers(this.#model, parts.resolvers));
+    this.#memberMtus = new MemberMtus(deps, this.#model.networks);
+    const forwarder = new Forwarder(followHostResolvers(this.#model, deps.resolvers));
     const directory = { model: this.#model, isReady };
     this.#names = new NameServer(directory, forwarder);
-    this.#standIn = parts.standIn && new FallbackDnsServer(parts.standIn, directory, parts);
-    this.#flows = new FlowCleaner({ ...parts, table: config.table, model: this.#model, isReady });
-    this.#watch = new DriftMonitor({
-      ...parts,
+    this.#fallbackDns = deps.standIn && new FallbackDnsServer(deps.standIn, directory, deps);
+    this.#flows = new FlowCleaner({ ...deps, table: config.table, model: this.#model, isReady });
+    this.#driftMonitor = new DriftMonitor({
+      ...deps,
       table: config.table,
       staticChains: Object.keys(ipv4Table({ ...config, dnsPort: DNS_PORT_PREFERRED }).chains),
       isWanted: (identity) => resources.has(identity),
-      repair: (damage) => this.#repair(damage),
+      repair: (scope) => this.#repair(scope),
     });
   }
 
@@ -129,7 +129,7 @@ export class HostNetworkDriver implements HostNetwork {
   bridgeOf(networkId: string): NetworkBridge | undefined {
     const network = this.#model.networks.get(networkId);
     if (network === undefined) return undefined;
-    const { config } = this.#parts;
+    const { config } = this.#deps;
     const { vxlanId, subnet, address, internal } = network;
     const mapping = mappingOf(network);
     const other = nextHostAddress(this.#model, network);
@@ -157,13 +157,13 @@ export class HostNetworkDriver implements HostNetwork {
     this.#mustBeOpen();
     const bridge = this.bridgeOf(member.networkId);
     if (bridge === undefined) throw invalid(`this host has no network ${member.networkId}`);
-    await setReturnPath(this.#parts.system, member, bridge);
+    await setReturnPath(this.#deps.system, member, bridge);
   }
 
   async redirectInside(member: MemberNamespace, target: string): Promise<void> {
     this.#mustBeOpen();
     for (const address of [member.address, target]) checkAddress("address", address);
-    await redirectInside(this.#parts.system, member, target);
+    await redirectInside(this.#deps.system, member, target);
   }
 
   async hostLost(host: string): Promise<void> {
@@ -199,15 +199,15 @@ export class HostNetworkDriver implements HostNetwork {
 
   async #close(keep: boolean): Promise<void> {
     this.#cancelTimer();
-    await this.#rounds.idle();
+    await this.#batcher.idle();
     this.#cancelRetry?.();
-    this.#watch.stop();
+    this.#driftMonitor.stop();
     await this.#flows.idle();
-    await this.#standIn?.close({ keep });
+    await this.#fallbackDns?.close({ keep });
     await Promise.all([this.#names.close(), this.#ports.close()]);
     const failures = keep ? [] : await this.#reconciler.removeAll();
     await this.#kernel.close();
-    await this.#parts.unlock();
+    await this.#deps.unlock();
     if (failures.length > 0) throw incomplete(failures);
   }
 
@@ -231,7 +231,7 @@ export class HostNetworkDriver implements HostNetwork {
       const removedIds = change.members?.remove ?? [];
       const removed = this.#servedAddresses(removedIds);
       ended = this.#servedAddresses(removedIds.filter((id) => this.#model.members.get(id)?.ready));
-      const target = this.#parts.partial ? this.#admission : this.#model;
+      const target = this.#deps.partial ? this.#admission : this.#model;
       const affected = await runInSlices(target.apply(change));
       gone = removed;
       const networks = [...affected.networks].flatMap((id) => this.#model.networks.get(id) ?? []);
@@ -253,9 +253,9 @@ export class HostNetworkDriver implements HostNetwork {
 
   async #derive(change: () => Steps<void> | Promise<Steps<void>>): Promise<void> {
     this.#mustBeOpen();
-    await this.#rounds.request(async () => {
+    await this.#batcher.request(async () => {
       await runInSlices(await change());
-      this.#standIn?.noteChange();
+      this.#fallbackDns?.noteChange();
     });
   }
 
@@ -265,23 +265,23 @@ export class HostNetworkDriver implements HostNetwork {
     const hasNetworks = this.#model.networks.size > 0;
     // Start the DNS server only once there is a state. Until then, the fallback DNS server or another host responds.
     if (hasNetworks) this.#kernel.dnsPort = await this.#names.listen(DNS_PORT_PREFERRED);
-    if (hasNetworks) this.#watch.start();
-    else this.#watch.stop();
+    if (hasNetworks) this.#driftMonitor.start();
+    else this.#driftMonitor.stop();
     await this.#ports.reserve(this.#wanted);
     try {
       await this.#reconciler.reconcile(hasNetworks);
     } finally {
       await this.#ports.release();
       this.#report();
-      if (hasNetworks) await this.#standIn?.update(this.#kernel.dnsPort);
-      else await this.#standIn?.close({ keep: false });
+      if (hasNetworks) await this.#fallbackDns?.update(this.#kernel.dnsPort);
+      else await this.#fallbackDns?.close({ keep: false });
     }
     if (!hasNetworks) await this.#names.close();
   }
 
   /** Publishes what is not in effect after a round, and plans the next attempt. */
   #report(): void {
-    const { config, clock } = this.#parts;
+    const { config, clock } = this.#deps;
     const { failures, missingPrograms } = this.#reconciler;
     const refused = obstaclesOf(failures, this.#model.networks, config);
     this.#obstacles = [...refused, ...missingPrograms, ...this.#admission.obstacles];
@@ -311,7 +311,7 @@ export class HostNetworkDriver implements HostNetwork {
   #setTimer(): void {
     const ofSizeMs = this.#model.members.size * COMPARISON_INTERVAL_MS_PER_MEMBER;
     const delayMs = Math.max(COMPARISON_INTERVAL_MS, ofSizeMs);
-    this.#cancelTimer = this.#parts.clock.setTimer(delayMs, () => {
+    this.#cancelTimer = this.#deps.clock.setTimer(delayMs, () => {
       void this.#repair("all").finally(() => {
         if (this.#closing === undefined) this.#setTimer();
       });
@@ -319,24 +319,24 @@ export class HostNetworkDriver implements HostNetwork {
   }
 
   /** Finds and reverts changes of other programs. Also tries again what has failed. */
-  async #repair(damage: RepairScope | "none"): Promise<void> {
+  async #repair(scope: RepairScope | "none"): Promise<void> {
     if (!this.#hasState || this.#closing !== undefined) return;
     // The reconciler has logged each error, and a timer tries again.
     const ignore = (): undefined => undefined;
     let links: readonly Link[] | undefined;
-    await this.#rounds
+    await this.#batcher
       .request(async () => {
-        if (damage === "none" || damage === "all") this.#ports.checkShared();
-        if (damage === "host") this.#reconciler.expectHostDifferences();
-        if (damage === "all") {
+        if (scope === "none" || scope === "all") this.#ports.checkShared();
+        if (scope === "host") this.#reconciler.expectHostDifferences();
+        if (scope === "all") {
           // The next reconciliation restarts the monitors, and its full comparison finds any changes that they missed.
-          this.#watch.stopGrown();
+          this.#driftMonitor.stopGrown();
           this.#reconciler.expectDifferences();
-        } else if (damage !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
+        } else if (scope !== "none") links = await this.#reconciler.setUpPorts().catch(ignore);
       })
       .catch(ignore);
     if (this.#reconciler.takeUnbalancedFlows()) await this.#flows.clean(new Set()).catch(ignore);
-    if (damage === "all") await this.#memberMtus.align();
+    if (scope === "all") await this.#memberMtus.align();
     else await this.#memberMtus.alignIfChanged(links);
   }
 }

@@ -4,9 +4,9 @@ import type { Link as ListedLink } from "../core/read-links.ts";
 import { ATTEMPTS_MAX } from "../limits.ts";
 import type { HostSystem } from "../system.ts";
 import type { OverlayNetwork } from "../types.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 
-type Parts = Pick<HostNetworkParts, "system" | "config" | "logger">;
+type MemberMtuDependencies = Pick<HostNetworkDependencies, "system" | "config" | "logger">;
 
 interface Link {
   readonly ifindex: number;
@@ -23,7 +23,7 @@ interface Link {
  * an error, so large transfers would hang. Open connections adapt by themselves.
  */
 export class MemberMtus {
-  readonly #parts: Parts;
+  readonly #deps: MemberMtuDependencies;
   readonly #networks: ReadonlyMap<string, OverlayNetwork>;
   /** The MTUs at the last run, by name of the bridge. */
   #aligned: ReadonlyMap<string, number> = new Map();
@@ -32,8 +32,8 @@ export class MemberMtus {
   /** The run that has not begun yet. */
   #next: Promise<void> | undefined;
 
-  constructor(parts: Parts, networks: ReadonlyMap<string, OverlayNetwork>) {
-    this.#parts = parts;
+  constructor(deps: MemberMtuDependencies, networks: ReadonlyMap<string, OverlayNetwork>) {
+    this.#deps = deps;
     this.#networks = networks;
   }
 
@@ -63,15 +63,15 @@ export class MemberMtus {
     let failures: string[] = [];
     // Retry, because members may start and stop during an attempt.
     for (let attempt = 0; attempt < ATTEMPTS_MAX && this.#aligned.size > 0; attempt++) {
-      failures = await alignOnce(this.#parts.system, this.#aligned);
+      failures = await alignOnce(this.#deps.system, this.#aligned);
       if (failures.length === 0) break;
     }
     if (failures.length > 0)
-      this.#parts.logger.warn("large packets of some members may be lost", { failures });
+      this.#deps.logger.warn("large packets of some members may be lost", { failures });
   }
 
   #mtusOf(networks: Iterable<OverlayNetwork>): ReadonlyMap<string, number> {
-    const { config } = this.#parts;
+    const { config } = this.#deps;
     return new Map(
       Array.from(networks, (each) => [bridgeName(config, each.vxlanId), mtuOf(each, config)]),
     );

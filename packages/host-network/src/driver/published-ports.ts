@@ -6,11 +6,11 @@ import type { Multimap } from "../core/multimap.ts";
 import { ALL_ADDRESSES, readListeners } from "../core/read-listeners.ts";
 import type { HostNetworkProblem } from "../host-network.ts";
 import type { PublishedPort } from "../types.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 import { nameOf, PortReservations } from "./port-reservations.ts";
 import { runInSlices } from "./run-in-slices.ts";
 
-type Parts = Pick<HostNetworkParts, "system" | "logger">;
+type PublishedPortsDependencies = Pick<HostNetworkDependencies, "system" | "logger">;
 
 /** A port that could not be reserved. It is served at all addresses except `addresses`, where another program listens. */
 interface SharedPort {
@@ -22,16 +22,16 @@ interface SharedPort {
 /** Reserves the published ports of all services, and records at which addresses other programs use them. */
 export class PublishedPorts {
   readonly #model: NetworkModel;
-  readonly #parts: Parts;
+  readonly #deps: PublishedPortsDependencies;
   readonly #reservations = new PortReservations();
   readonly #shared = new Map<string, SharedPort>();
   /** Services whose ports may not be reserved yet. */
   readonly #unchecked = new Set<string>();
   #checksShared = false;
 
-  constructor(model: NetworkModel, parts: Parts) {
+  constructor(model: NetworkModel, deps: PublishedPortsDependencies) {
     this.#model = model;
-    this.#parts = parts;
+    this.#deps = deps;
   }
 
   get problems(): readonly HostNetworkProblem[] {
@@ -100,7 +100,7 @@ export class PublishedPorts {
   }
 
   async #findListeners(): Promise<Multimap | undefined> {
-    const { exitCode, output } = await this.#parts.system.run("ss", ["-Hlntu"]);
+    const { exitCode, output } = await this.#deps.system.run("ss", ["-Hlntu"]);
     return exitCode === 0 ? runInSlices(readListeners(output)) : undefined;
   }
 
@@ -122,7 +122,7 @@ export class PublishedPorts {
     const isKnown = isEqual(this.#shared.get(name)?.addresses, shared.addresses);
     this.#shared.set(name, shared);
     const problem = problemOf(shared);
-    if (!isKnown && problem !== undefined) this.#parts.logger.warn(problem.message);
+    if (!isKnown && problem !== undefined) this.#deps.logger.warn(problem.message);
   }
 }
 

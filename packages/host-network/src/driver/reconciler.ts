@@ -1,4 +1,4 @@
-import { compare, withLosses } from "../core/compare.ts";
+import { compare, withDroppedResources } from "../core/compare.ts";
 import { isIpv6 } from "../core/ipv6.ts";
 import { planOf } from "../core/plan.ts";
 import type { Link } from "../core/read-links.ts";
@@ -14,7 +14,7 @@ import { adoptForwarding, startForwarding, stopForwarding } from "./forwarding.t
 import { keepHalfClosed } from "./half-closed.ts";
 import { Ipv6Routing } from "./ipv6-routing.ts";
 import type { Kernel } from "./kernel.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { findUplinks } from "./underlay.ts";
 
@@ -46,8 +46,8 @@ async function hasIptablesRules(system: HostSystem): Promise<boolean> {
 }
 
 /** What a reconciler needs. */
-export interface ReconcilerParts extends Pick<
-  HostNetworkParts,
+export interface ReconcilerDependencies extends Pick<
+  HostNetworkDependencies,
   "system" | "config" | "underlay" | "logger"
 > {
   readonly kernel: Kernel;
@@ -58,7 +58,7 @@ export interface ReconcilerParts extends Pick<
  * Applies desired resources to the kernel: normally only the changes; after an error, and regularly, all differences.
  */
 export class Reconciler {
-  readonly #parts: ReconcilerParts;
+  readonly #deps: ReconcilerDependencies;
   readonly #firewall: Firewall;
   readonly #dnsFirewall: DnsFirewall;
   readonly #ipv6: Ipv6Routing;
@@ -73,11 +73,11 @@ export class Reconciler {
   #failures: readonly string[] = [];
   #missingPrograms: readonly HostNetworkObstacle[] = [];
 
-  constructor(parts: ReconcilerParts) {
-    this.#parts = parts;
-    this.#firewall = new Firewall(parts.system, parts.config.table);
-    this.#dnsFirewall = new DnsFirewall(parts);
-    this.#ipv6 = new Ipv6Routing(parts);
+  constructor(deps: ReconcilerDependencies) {
+    this.#deps = deps;
+    this.#firewall = new Firewall(deps.system, deps.config.table);
+    this.#dnsFirewall = new DnsFirewall(deps);
+    this.#ipv6 = new Ipv6Routing(deps);
   }
 
   /** The errors of the last call of `reconcile`. */
@@ -92,7 +92,7 @@ export class Reconciler {
 
   /** Makes the next call of `reconcile` set up what this network needs for IPv6, if it is the first. */
   prepareFor({ encrypted = false, ipv6Subnet }: OverlayNetwork): void {
-    const { kernel, config } = this.#parts;
+    const { kernel, config } = this.#deps;
     const needsRouting = ipv6Subnet !== undefined && !this.#ipv6.isNeeded;
     const needsTable = encrypted || ipv6Subnet !== undefined || isIpv6(config.underlayAddress);
     if (!needsRouting && (!needsTable || kernel.hasIpv6Table)) return;
@@ -120,8 +120,8 @@ export class Reconciler {
 
   /** Reads the resources that an earlier process left, and returns them. */
   async adopt(): Promise<readonly Resource[]> {
-    const left = await this.#parts.kernel.peekTable();
-    adoptForwarding(this.#parts, "ip", left);
+    const left = await this.#deps.kernel.peekTable();
+    adoptForwarding(this.#deps, "ip", left);
     this.#ipv6.adopt(left);
     // The earlier process may have exited after changing the rules, but before cleaning up the conntrack entries.
     this.#wereRulesMissing = left.length > 0;
@@ -141,7 +141,7 @@ export class Reconciler {
       this.#isSettled = !this.#isStale;
       const isNew = failures.some((failure) => !known.has(failure));
       if (isNew)
-        this.#parts.logger.warn("could not apply all network changes", { failures, attempt });
+        this.#deps.logger.warn("could not apply all network changes", { failures, attempt });
       if (isNew && attempt < ATTEMPTS_MAX) continue;
       this.#failures = failures;
       if (failures.length > 0) throw incomplete(failures);
@@ -151,7 +151,7 @@ export class Reconciler {
 
   /** Sets up the ports of all members. They come and go at any time, so errors are normal, and ignored. Returns all devices. */
   async setUpPorts(): Promise<readonly Link[]> {
-    const { kernel, resources } = this.#parts;
+    const { kernel, resources } = this.#deps;
     return (await kernel.setUpPorts((bridge) => resources.has(`bridge ${bridge}`))).links;
   }
 
@@ -159,8 +159,8 @@ export class Reconciler {
   async removeAll(): Promise<string[]> {
     await this.#firewall.remove();
     await this.#dnsFirewall.remove();
-    const failures = await this.#parts.kernel.removeAll();
-    await stopForwarding(this.#parts, "ip");
+    const failures = await this.#deps.kernel.removeAll();
+    await stopForwarding(this.#deps, "ip");
     await this.#ipv6.remove();
     this.#missingPrograms = [];
     return failures;
@@ -175,13 +175,13 @@ export class Reconciler {
   }
 
   async #attempt(): Promise<string[]> {
-    const { kernel, config, resources } = this.#parts;
+    const { kernel, config, resources } = this.#deps;
     if (this.#isHostEmpty) this.#isStale = true;
     this.#isHostEmpty = false;
     const failures = await this.#prepareHost();
     const changes = this.#isStale
       ? await this.#compare()
-      : withLosses(await runInSlices(resources.takeChanges()), resources);
+      : withDroppedResources(await runInSlices(resources.takeChanges()), resources);
     const plan = await runInSlices(planOf(changes, config.table));
     this.#wereRulesMissing ||= this.#isStale ? changes.length > 0 : changes.some(isNewUdpPort);
     failures.push(...(await kernel.execute(plan)));
@@ -190,7 +190,7 @@ export class Reconciler {
   }
 
   async #compare(): Promise<ResourceChange[]> {
-    const { kernel, logger, resources } = this.#parts;
+    const { kernel, logger, resources } = this.#deps;
     const isUnchanged = (await runInSlices(resources.takeChanges())).length === 0;
     const found = await kernel.read(resources.settings());
     const changes = await runInSlices(compare(found, resources));
@@ -209,10 +209,10 @@ export class Reconciler {
   /** Sets up IP forwarding and the firewall. */
   async #prepareHost(): Promise<string[]> {
     if (this.#isHostPrepared && !this.#isStale) return [];
-    const { system, kernel, underlay, config } = this.#parts;
+    const { system, kernel, underlay, config } = this.#deps;
     await kernel.holdTranslation();
     await keepHalfClosed(system);
-    await startForwarding(this.#parts, "ip");
+    await startForwarding(this.#deps, "ip");
     const uplinks = await findUplinks(system, underlay);
     const failures = await this.#firewall.ensure({ ...config, uplinks });
     failures.push(...(await this.#ipv6.ensure()));

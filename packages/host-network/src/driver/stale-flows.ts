@@ -4,12 +4,12 @@ import type { ServiceDirectory } from "../core/directory.ts";
 import { type Family, UDP_FLOW_MARK } from "../core/table.ts";
 import { CONNTRACK_AT_ONCE_MAX } from "../limits.ts";
 import { moveFlows } from "./flow-zones.ts";
-import type { HostNetworkParts } from "./parts.ts";
+import type { HostNetworkDependencies } from "./dependencies.ts";
 import { runInSlices } from "./run-in-slices.ts";
 import { wakeClients } from "./wake-clients.ts";
 
-export interface FlowCleanerParts
-  extends ServiceDirectory, Pick<HostNetworkParts, "system" | "logger"> {
+export interface FlowCleanerDependencies
+  extends ServiceDirectory, Pick<HostNetworkDependencies, "system" | "logger"> {
   readonly table: string;
 }
 
@@ -34,14 +34,14 @@ const DEAD_STATES = ["SYN_SENT", "CLOSE"];
  * Established connections end on their own, unless the host is lost.
  */
 export class FlowCleaner {
-  readonly #parts: FlowCleanerParts;
+  readonly #deps: FlowCleanerDependencies;
   #last: Promise<void> = Promise.resolve();
   /** The pass that has not begun yet. */
   #next: Pass | undefined;
   #hasWarned = false;
 
-  constructor(parts: FlowCleanerParts) {
-    this.#parts = parts;
+  constructor(deps: FlowCleanerDependencies) {
+    this.#deps = deps;
   }
 
   /**
@@ -77,7 +77,7 @@ export class FlowCleaner {
     const [removed, lost] = [new Set<string>(), new Set<string>()];
     const done = this.#last.then(async () => {
       this.#next = undefined;
-      const networks = [...this.#parts.model.networks.values()];
+      const networks = [...this.#deps.model.networks.values()];
       const hasIpv6 = networks.some(({ ipv6Subnet }) => ipv6Subnet !== undefined);
       for (const family of hasIpv6 ? (["ip", "ip6"] as const) : (["ip"] as const)) {
         await this.#reset(family, lost);
@@ -93,18 +93,18 @@ export class FlowCleaner {
 
   async #reset(family: Family, lost: ReadonlySet<string>): Promise<void> {
     if (lost.size === 0) return;
-    const { system, table, logger } = this.#parts;
+    const { system, table, logger } = this.#deps;
     const filter = ["-p", "tcp", "--state", "ESTABLISHED", ...FAMILIES[family]];
     const error = await wakeClients(system, { family, table }, await this.#listTo(lost, filter));
     if (error !== undefined) logger.warn("clients of a lost host may wait for long", { error });
   }
 
   async #cleanUdp(family: Family, removed: ReadonlySet<string>): Promise<void> {
-    const { system, table, logger } = this.#parts;
+    const { system, table, logger } = this.#deps;
     const udp = ["-p", "udp", ...FAMILIES[family]];
     const flows = await this.#list(udp);
     const { leaving, gone, untranslated } = await runInSlices(
-      findStaleFlows(flows, { ...this.#parts, removed, ownAddresses: ownAddresses() }),
+      findStaleFlows(flows, { ...this.#deps, removed, ownAddresses: ownAddresses() }),
     );
     const error = await moveFlows(system, { family, table }, leaving);
     if (error !== undefined) {
@@ -130,14 +130,14 @@ export class FlowCleaner {
   }
 
   async #listTo(members: ReadonlySet<string>, filter: readonly string[]): Promise<Flow[]> {
-    return runInSlices(flowsOf(members, await this.#list(filter), this.#parts.model));
+    return runInSlices(flowsOf(members, await this.#list(filter), this.#deps.model));
   }
 
   async #list(filter: readonly string[]): Promise<Flow[]> {
-    const { exitCode, output } = await this.#parts.system.run("conntrack", ["-L", ...filter]);
+    const { exitCode, output } = await this.#deps.system.run("conntrack", ["-L", ...filter]);
     if (exitCode === 0) return runInSlices(readFlows(output));
     if (!this.#hasWarned) {
-      this.#parts.logger.warn(
+      this.#deps.logger.warn(
         "install the program conntrack: without it, clients that keep using one UDP port continue to send to removed members",
       );
     }
@@ -148,7 +148,7 @@ export class FlowCleaner {
   async #delete(filters: string[][]): Promise<void> {
     const run = async (): Promise<void> => {
       for (let filter = filters.pop(); filter !== undefined; filter = filters.pop()) {
-        await this.#parts.system.run("conntrack", ["-D", ...filter]);
+        await this.#deps.system.run("conntrack", ["-D", ...filter]);
       }
     };
     await Promise.all(Array.from({ length: CONNTRACK_AT_ONCE_MAX }, run));

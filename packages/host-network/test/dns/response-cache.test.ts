@@ -19,10 +19,10 @@ test.for([
   ["fd00::1", "fd00::2", "fd00::3"],
 ])("a repeated response has the new id, and begins with the next address: %s", (addresses) => {
   const cache = cacheWith(addresses);
-  for (const turn of [1, 2, 3]) {
-    const rotated = [...addresses.slice(turn), ...addresses.slice(0, turn)];
-    expect(packet.decode(cache.get("client", queryOf(turn + 7))!)).toMatchObject({
-      id: turn + 7,
+  for (const rotation of [1, 2, 3]) {
+    const rotated = [...addresses.slice(rotation), ...addresses.slice(0, rotation)];
+    expect(packet.decode(cache.get("client", queryOf(rotation + 7))!)).toMatchObject({
+      id: rotation + 7,
       answers: rotated.map((data) => ({ name: "tasks.web", data })),
     });
   }

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { FlowCleaner, type FlowCleanerParts } from "../../src/driver/stale-flows.ts";
+import { FlowCleaner, type FlowCleanerDependencies } from "../../src/driver/stale-flows.ts";
 import { MOVED_FLOWS_MAX } from "../../src/limits.ts";
 import type { HostSystem, Member } from "../../src/index.ts";
 import { createCore } from "../support/core.ts";
@@ -30,7 +30,7 @@ interface Kernel {
   readonly hasZones?: boolean;
 }
 
-function cleanerOf(run: HostSystem["run"], model: FlowCleanerParts["model"]): FlowCleaner {
+function cleanerOf(run: HostSystem["run"], model: FlowCleanerDependencies["model"]): FlowCleaner {
   return new FlowCleaner({
     system: { run } as HostSystem,
     table: "t",

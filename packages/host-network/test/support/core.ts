@@ -1,4 +1,4 @@
-import { withLosses } from "../../src/core/compare.ts";
+import { withDroppedResources } from "../../src/core/compare.ts";
 import type { HostConfig } from "../../src/core/config.ts";
 import { HostResources } from "../../src/core/host-resources.ts";
 import { NetworkModel } from "../../src/core/model.ts";
@@ -27,7 +27,10 @@ export function createCore(): {
   const wanted = new HostResources(config, model, () => []);
   const plan = (): CommandPlan =>
     finish(
-      planOf(withLosses(finish(wanted.resources.takeChanges()), wanted.resources), config.table),
+      planOf(
+        withDroppedResources(finish(wanted.resources.takeChanges()), wanted.resources),
+        config.table,
+      ),
     );
   return {
     model,

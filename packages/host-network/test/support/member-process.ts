@@ -191,7 +191,7 @@ answerCalls({
   },
   /** Has a question passed on to other name servers. */
   forward: async (servers: string[]) => {
-    const answer = await new Forwarder(() => servers).ask(Buffer.alloc(12, 1), "udp");
+    const answer = await new Forwarder(() => servers).forward(Buffer.alloc(12, 1), "udp");
     return answer === undefined ? "no answer" : "an answer";
   },
   resolve: async (nameServers: string[], question: string, type: string) => {

@@ -1,3 +1,3 @@
-import { runNameStandIn } from "../../src/index.ts";
+import { runFallbackDns } from "../../src/index.ts";
 
-await runNameStandIn(process.argv.slice(2));
+await runFallbackDns(process.argv.slice(2));

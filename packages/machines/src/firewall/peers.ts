@@ -22,10 +22,10 @@ export interface Peer {
 }
 
 export async function listPeers(manager: Client): Promise<Peer[]> {
-  return Promise.all((await manager.nodes.list()).map(peerOf));
+  return Promise.all((await manager.nodes.list()).map(resolvePeer));
 }
 
-async function peerOf(node: NodeJson): Promise<Peer> {
+async function resolvePeer(node: NodeJson): Promise<Peer> {
   const { Addr: host } = node.Status;
   const advertised = isAddress(host) ? host : await lookUp(host);
   const others = node.Spec.Labels?.[SOURCES_LABEL]?.split(",") ?? [];

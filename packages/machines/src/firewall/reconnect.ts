@@ -6,7 +6,7 @@ import { gatherFacts } from "../install/machine-facts.ts";
 import { NODE_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { DEFAULT_PORT, portOf } from "../swarm/addresses.ts";
-import { infoOf } from "../swarm/inventory.ts";
+import { fetchNodeInfo } from "../swarm/inventory.ts";
 import { isAddress } from "./peers.ts";
 import { TUNNEL_PORT_DEFAULT } from "./rules.ts";
 import { firewallsIn, type Machine, SwarmFirewalls } from "./swarm-firewalls.ts";
@@ -24,17 +24,18 @@ export async function reconnectManagers(
 ): Promise<void> {
   if (openPorts === false) return;
   const { signal } = session;
-  const swarmAt = async (ssh: Ssh): Promise<SwarmInfoJson> => (await infoOf(ssh, session)).Swarm;
+  const swarmAt = async (ssh: Ssh): Promise<SwarmInfoJson> =>
+    (await fetchNodeInfo(ssh, session)).Swarm;
   const { Error: error, RemoteManagers: known } = await swarmAt(own);
   if (error === "") return;
-  const ask = async (ssh: Ssh) => ({
+  const probe = async (ssh: Ssh) => ({
     ssh,
     ...(await swarmAt(ssh)),
     survey: await gatherFacts(ssh, signal),
   });
-  const answers = await Promise.all(managers.map((ssh) => ask(ssh).catch(() => [])));
+  const probes = await Promise.all(managers.map((ssh) => probe(ssh).catch(() => [])));
   const machines = new Map<string, Machine>();
-  for (const { ssh, survey: facts, NodeID: id, NodeAddr: address } of answers.flat()) {
+  for (const { ssh, survey: facts, NodeID: id, NodeAddr: address } of probes.flat()) {
     const manager = known?.find(({ NodeID }) => NodeID === id);
     if (manager === undefined) continue;
     machines.set(id, {

@@ -5,7 +5,7 @@ import { RemoteShell } from "../install/remote-shell.ts";
 import { type MachineFacts, gatherFacts } from "../install/machine-facts.ts";
 import { CONCURRENT_MACHINES_MAX } from "../limits.ts";
 import type { Session } from "../session.ts";
-import { infoOf, nameOf } from "../swarm/inventory.ts";
+import { fetchNodeInfo, nameOf } from "../swarm/inventory.ts";
 import { hasFirewall, mayHaveFirewall, type Peer } from "./peers.ts";
 import { type FirewallChange, changeFirewall, readFirewalls } from "./commands.ts";
 import { type FirewallRequirements, requirementsOf, sourceOf } from "./rules.ts";
@@ -102,7 +102,7 @@ export class SwarmFirewalls {
   async #logIn(nodes: readonly NodeJson[]): Promise<void> {
     const session = this.#session;
     const unknown = nodes.filter((node) => mayHaveFirewall(node) && !this.#logins.has(node.ID));
-    const surveyed = await mapLimited(unknown, CONCURRENT_MACHINES_MAX, async (node) => {
+    const probed = await mapLimited(unknown, CONCURRENT_MACHINES_MAX, async (node) => {
       const address = sshAddressOf(node);
       // A node that is just being added gets its label soon.
       if (address === undefined) return [];
@@ -113,7 +113,7 @@ export class SwarmFirewalls {
       return { node, ssh, survey: await facts };
     });
     // One after the other, because each may ask for a password.
-    for (const { node, ssh, survey: facts } of surveyed.flat()) {
+    for (const { node, ssh, survey: facts } of probed.flat()) {
       const login = facts && (await this.#attempt(ssh, RemoteShell.open(ssh, facts, session)));
       this.#logins.set(node.ID, login);
     }
@@ -143,6 +143,6 @@ async function gatherFactsIfFirewalled(
 ): Promise<MachineFacts | undefined> {
   const facts = await gatherFacts(ssh, session.signal);
   if (firewallsIn(facts).length === 0) return undefined;
-  if ((await infoOf(ssh, session)).Swarm.NodeID === node.ID) return facts;
+  if ((await fetchNodeInfo(ssh, session)).Swarm.NodeID === node.ID) return facts;
   throw new MachineFailure(ssh.address, `the node of ${nameOf(node)} does not answer there.`);
 }

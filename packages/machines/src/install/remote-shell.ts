@@ -74,11 +74,11 @@ export class RemoteShell {
     const session = this.#session;
     const { address } = this.ssh;
     const given = passwords.get(session) ?? session.env[PASSWORD_VARIABLE];
-    if (given && (await this.#isTaken(given))) return;
+    if (given && (await this.#isAccepted(given))) return;
     for (let tries = 0; session.askPassword && tries < PASSWORD_TRIES; tries++) {
       const typed = await session.askPassword(`Password of sudo for ${address.destination}`);
       if (typed === "") break;
-      if (await this.#isTaken(typed)) return;
+      if (await this.#isAccepted(typed)) return;
       session.say("sudo did not take this password.");
     }
     const what = given ? "did not take the password" : "needs a password";
@@ -91,9 +91,9 @@ export class RemoteShell {
     );
   }
 
-  async #isTaken(password: string): Promise<boolean> {
+  async #isAccepted(password: string): Promise<boolean> {
     this.#password = password;
-    const isTaken = await this.run("true").then(
+    const isAccepted = await this.run("true").then(
       () => true,
       (error: unknown) => {
         // A lost connection says nothing about the password.
@@ -102,7 +102,7 @@ export class RemoteShell {
         return false;
       },
     );
-    if (isTaken) passwords.set(this.#session, password);
-    return isTaken;
+    if (isAccepted) passwords.set(this.#session, password);
+    return isAccepted;
   }
 }

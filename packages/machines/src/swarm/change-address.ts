@@ -11,31 +11,31 @@ import type { Session } from "../session.ts";
 import type { SetupResult } from "../setup-messages.ts";
 import { DEFAULT_PORT, findAddresses, hostOf, portOf, resolveAddress } from "./addresses.ts";
 import type { NewNodeOptions } from "./init-join.ts";
-import { findMembers, infoOf, nameOf } from "./inventory.ts";
+import { findMembers, fetchNodeInfo, nameOf } from "./inventory.ts";
 import { isReady } from "./roles.ts";
 
-export interface Mover {
+export interface AddressChangeDependencies {
   readonly installer: Installer;
   readonly manager: Client;
   readonly session: Session;
 }
 
 /** Restarts the node with the chosen addresses, unless it has them. Its tasks keep running. */
-export async function moveNode(
+export async function changeNodeAddress(
   login: RemoteShell,
   {
     advertiseAddr: given,
     listenAddr,
     besideDocker,
   }: NewNodeOptions & Pick<SetupResult, "besideDocker">,
-  { installer, manager, session }: Mover,
+  { installer, manager, session }: AddressChangeDependencies,
 ): Promise<void> {
   if (given === undefined) {
     if (listenAddr !== undefined)
       session.say("The node keeps its addresses. To change them, add --advertise-addr.");
     return;
   }
-  const { NodeID: id, NodeAddr: before } = (await infoOf(login.ssh, session)).Swarm;
+  const { NodeID: id, NodeAddr: before } = (await fetchNodeInfo(login.ssh, session)).Swarm;
   const ip = await resolveAddress(given, login.facts);
   const hosts = [hostOf(given), ip];
   // The API shows only the ports of managers.
@@ -69,12 +69,12 @@ export async function moveNode(
  * Changes the address of the swarm's only node if a joining machine needs that. The first machine had to choose its address before a second one existed. If the second one reaches it only at its private
  * address, it moves there. It moves to a public one only on request, because the traffic of tasks may not be encrypted.
  */
-export async function meetOnlyNode(
+export async function ensureOnlyNodeReachable(
   node: NodeJson,
   canConnect: (host: string, port: string) => Promise<boolean>,
-  mover: Mover,
+  deps: AddressChangeDependencies,
 ): Promise<void> {
-  const { session } = mover;
+  const { session } = deps;
   const address = node.ManagerStatus?.Addr ?? "";
   const [host, port = ""] = [hostOf(address), portOf(address)];
   if (await canConnect(host, port)) return;
@@ -91,9 +91,9 @@ export async function meetOnlyNode(
       `the machine has not joined. ${found} First run: swarm-node machine add ${ssh.address.url} --advertise-addr ${other}`,
     );
   session.say(found);
-  await moveNode(
+  await changeNodeAddress(
     await RemoteShell.open(ssh, facts, session),
     { advertiseAddr: `${other}:${port}` },
-    mover,
+    deps,
   );
 }

@@ -11,14 +11,14 @@ import { MachineError } from "../errors.ts";
 import { DRAIN_WAIT_MS } from "../limits.ts";
 import { type Session, withProgress } from "../session.ts";
 import { findDegradedClusters } from "./clusters.ts";
-import { isStranded, listVolumes, pinnedTo } from "./former-nodes.ts";
+import { isStranded, listVolumes, listVolumesAtRisk } from "./former-nodes.ts";
 import { nameOf } from "./inventory.ts";
 
 const ENDED = ["complete", "shutdown", "failed", "rejected", "orphaned", "remove"];
 
 /** Waits for the moves of volumes from and to the node. Each takes as long as its data needs. */
 export async function awaitMoves(client: Client, node: NodeJson, session: Session): Promise<void> {
-  for (const begun of await pinnedTo(client, node)) {
+  for (const begun of await listVolumesAtRisk(client, node)) {
     if (begun.Move === undefined) continue;
     session.say(`Waiting for the move of the volume ${begun.Name}.`);
     let move: VolumeMoveJson | undefined = begun.Move;
@@ -31,7 +31,7 @@ export async function awaitMoves(client: Client, node: NodeJson, session: Sessio
 
 /** What services would lose with the node: their quorum, their data, or their only eligible node. One line each. */
 export async function findLosses(client: Client, node: NodeJson): Promise<string[]> {
-  const volumes = await pinnedTo(client, node);
+  const volumes = await listVolumesAtRisk(client, node);
   if (volumes.length > 0)
     return [
       ...(await findDegradedClusters(client, node)),

@@ -34,7 +34,7 @@ export function listVolumes({ volumes }: Pick<Client, "volumes">): Promise<Pinne
 }
 
 /** The volumes whose data would be lost with the node: its own, and those of which it has the only copy. */
-export async function pinnedTo(
+export async function listVolumesAtRisk(
   client: Pick<Client, "volumes">,
   { ID }: NodeJson,
 ): Promise<PinnedVolumeJson[]> {
@@ -73,7 +73,7 @@ export async function retireFormerNodes(
     if (node === undefined) continue;
     session.say(`The swarm still has the former node of this machine, ${nameOf(node)} (${id}).`);
     await demote(client, node, session);
-    const volumes = await pinnedTo(client, node);
+    const volumes = await listVolumesAtRisk(client, node);
     lost.push(...volumes);
     if (volumes.length > 0) continue;
     await client.nodes.remove(id, { force: true });

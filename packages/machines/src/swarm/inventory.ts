@@ -45,7 +45,7 @@ export function nameOf({ ID, Description }: NodeJson): string {
   return (Description as NodeJson["Description"] | undefined)?.Hostname ?? ID;
 }
 
-export function infoOf(ssh: Ssh, { signal }: Session): Promise<InfoJson> {
+export function fetchNodeInfo(ssh: Ssh, { signal }: Session): Promise<InfoJson> {
   return withMachines([ssh], signal, (client) => client.info());
 }
 
@@ -59,10 +59,10 @@ export async function findMembers(
   given: readonly SshAddress[] = [],
 ): Promise<Member[]> {
   const { machines } = contextOfSession(session);
-  const answers = new Map<string, Promise<ProbeResult>>();
-  const ask = (address: SshAddress): Promise<ProbeResult> => {
-    const answer = answers.get(address.url) ?? identify(address, session);
-    answers.set(address.url, answer);
+  const probes = new Map<string, Promise<ProbeResult>>();
+  const probe = (address: SshAddress): Promise<ProbeResult> => {
+    const answer = probes.get(address.url) ?? identify(address, session);
+    probes.set(address.url, answer);
     return answer;
   };
   const user = /^.*@/.exec(machines[0]?.destination ?? "")?.[0] ?? "";
@@ -70,11 +70,12 @@ export async function findMembers(
     const label = sshAddressOf(node);
     const own = label === undefined ? guessAddresses(user, node) : [label];
     for (const addresses of [[...given, ...machines], own]) {
-      const found = (await Promise.all(addresses.map(ask))).find(({ id }) => id === node.ID);
+      const found = (await Promise.all(addresses.map(probe))).find(({ id }) => id === node.ID);
       if (found !== undefined) return { node, ssh: found.ssh, versions: found.versions };
     }
     const reasons = own.map(
-      async (address) => (await ask(address)).problem ?? `another node answers at ${address.url}.`,
+      async (address) =>
+        (await probe(address)).problem ?? `another node answers at ${address.url}.`,
     );
     return { node, problem: (await Promise.all(reasons)).join(" ") || "it has no address." };
   };

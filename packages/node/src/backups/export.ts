@@ -1,7 +1,7 @@
 import type { Client, VolumeSnapshotOptions } from "@waggle/client";
 import { hasReason } from "@waggle/client/internal";
 
-const CHANGING =
+const INCONSISTENT_EXPORT_WARNING =
   "Warning: tasks may write during this export. A copy of a running database is no backup: stop it, or use its dump command.";
 
 /** Whether the error means that a manager of an earlier release does not know the endpoint. */
@@ -25,13 +25,13 @@ export async function* exportVolume(
       else if (part.Progress !== undefined) say(`${name}: ${part.Progress}`);
       else {
         if (part.Warning !== undefined) onWarning(part.Warning);
-        if (part.Consistent !== true) say(CHANGING);
+        if (part.Consistent !== true) say(INCONSISTENT_EXPORT_WARNING);
       }
     }
   } catch (error) {
     const wantsOtherCopy = (options.point ?? options.node) !== undefined;
     if (!isUnknownRoute(error) || wantsOtherCopy) throw error;
-    say(CHANGING);
+    say(INCONSISTENT_EXPORT_WARNING);
   }
   // Fall back to the plain export: either the manager runs an earlier release, or no data arrived and this request reports why.
   if (!hasBegun) yield* volumes.export(name, { onWarning, signal: options.signal });

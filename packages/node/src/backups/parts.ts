@@ -5,7 +5,7 @@ import { damaged } from "../membership/backup/frames.ts";
 export type BackupParts = AsyncGenerator<Buffer, void>;
 
 /** Lets `use` read `source` without closing it. If `source` fails, rejects with that error rather than with the resulting upload error. */
-export async function feed<T>(
+export async function withBorrowedParts<T>(
   source: BackupParts,
   use: (data: AsyncIterable<Buffer>) => Promise<T>,
 ): Promise<T> {
@@ -23,7 +23,7 @@ export async function feed<T>(
 }
 
 /** Reads the remaining parts, and drops them. */
-export async function skip(parts: BackupParts): Promise<void> {
+export async function drainParts(parts: BackupParts): Promise<void> {
   for (;;) {
     const { done } = await parts.next();
     if (done === true) return;
@@ -31,7 +31,7 @@ export async function skip(parts: BackupParts): Promise<void> {
 }
 
 /** Yields each volume of a backup. It skips what the caller has not read of an archive, and so checks the whole file. */
-export async function* volumesIn(
+export async function* readVolumeArchives(
   parts: BackupParts,
 ): AsyncGenerator<{ name: string; archive: BackupParts }> {
   const sections = new SectionReader(parts);
@@ -45,7 +45,7 @@ export async function* volumesIn(
     if (title.length === 0) break;
     const archive = readArchive();
     yield { name: title.toString(), archive };
-    await skip(archive);
+    await drainParts(archive);
   }
-  await skip(parts);
+  await drainParts(parts);
 }

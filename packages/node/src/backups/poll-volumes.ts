@@ -18,28 +18,29 @@ export async function pollVolumeCopies(
   const { dryRun = false, signal, say } = options;
   const { pause = (ms: number) => delay(ms, undefined, { signal }) } = options;
   const { NodeID: selfId } = (await client.info()).Swarm;
-  const isOpen = (volume: PinnedVolumeJson): boolean => awaitsAnswers(volume, selfId, options);
+  const isUnsettled = (volume: PinnedVolumeJson): boolean =>
+    awaitsNodeReports(volume, selfId, options);
   const startMs = performance.now();
-  let hasSaid = false;
+  let hasNotified = false;
   for (let pausedMs = 0; ; pausedMs += POLL_MS) {
     const volumes = await client.volumes.list({ all: true, size: true, signal });
     // Listing takes seconds while a node is unresponsive, so the sum of the pauses alone is not a reliable deadline.
     const isLate = Math.max(pausedMs, performance.now() - startMs) >= NODE_REPORTS_TIMEOUT_MS;
-    if (dryRun || isLate || !volumes.some(isOpen)) return volumes;
+    if (dryRun || isLate || !volumes.some(isUnsettled)) return volumes;
     const workers = volumes
       .flatMap(({ SilentNodes = [] }) => SilentNodes)
       .filter(({ ID }) => ID !== selfId);
-    if (!hasSaid && workers.length > 0) {
+    if (!hasNotified && workers.length > 0) {
       say(
         `Waiting for ${[...new Set(workers.map(nameOf))].join(", ")}, which may have newer data.`,
       );
-      hasSaid = true;
+      hasNotified = true;
     }
     await pause(POLL_MS);
   }
 }
 
-function awaitsAnswers(
+function awaitsNodeReports(
   volume: PinnedVolumeJson,
   selfId: string,
   { force }: RestoreSwarmOptions,

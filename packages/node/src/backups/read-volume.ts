@@ -2,7 +2,7 @@ import { NodeError } from "../base/errors.ts";
 import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { openBackup } from "../membership/backup/backup-file.ts";
 import { damaged } from "../membership/backup/frames.ts";
-import { type BackupParts, skip, volumesIn } from "./parts.ts";
+import { type BackupParts, drainParts, readVolumeArchives } from "./parts.ts";
 import { stateParts } from "./restore-state.ts";
 
 /** One volume of a backup file. */
@@ -34,11 +34,11 @@ export async function readVolumeOfBackup(
     const { value: firstPart } = await parts.next();
     if (firstPart === undefined) throw damaged("it is empty");
     if (swarmId === undefined) throw lacksVolume(name, []);
-    await skip(stateParts(firstPart, parts));
+    await drainParts(stateParts(firstPart, parts));
     const otherNames: string[] = [];
-    for await (const volume of volumesIn(parts)) {
+    for await (const volume of readVolumeArchives(parts)) {
       if (volume.name === name)
-        return { atMs, swarmId, archive: endingAfterCheck(volume.archive, parts) };
+        return { atMs, swarmId, archive: withholdEndUntilVerified(volume.archive, parts) };
       otherNames.push(volume.name);
     }
     throw lacksVolume(name, otherNames);
@@ -49,14 +49,14 @@ export async function readVolumeOfBackup(
 }
 
 /** Holds the last part of the archive back until the rest of the file is read, because the checksum is at its end. */
-async function* endingAfterCheck(archive: BackupParts, file: BackupParts): BackupParts {
+async function* withholdEndUntilVerified(archive: BackupParts, file: BackupParts): BackupParts {
   try {
     let heldBack: Buffer | undefined;
     for await (const part of archive) {
       if (heldBack !== undefined) yield heldBack;
       heldBack = part;
     }
-    await skip(file);
+    await drainParts(file);
     if (heldBack !== undefined) yield heldBack;
   } finally {
     await file.return();

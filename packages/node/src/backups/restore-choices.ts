@@ -25,7 +25,7 @@ function changeText({ Empty, ChangedAt }: VolumeCopyJson): string {
   if (Empty === true) return "empty";
   return ChangedAt === undefined
     ? "last change unknown"
-    : `last changed ${inSeconds(Date.parse(ChangedAt))}`;
+    : `last changed ${formatTimestamp(Date.parse(ChangedAt))}`;
 }
 
 /** The copies that may have writes which a backup of this time lacks. */
@@ -58,12 +58,12 @@ export function choicesOf(volume: PinnedVolumeJson, backupAtMs?: number): Restor
     });
   if (standby?.Copy !== undefined)
     choices.push({
-      Data: `the standby copy on node ${nameOf(standby.Copy.Node)}, made ${inSeconds(Date.parse(standby.Copy.Time))}`,
+      Data: `the standby copy on node ${nameOf(standby.Copy.Node)}, made ${formatTimestamp(Date.parse(standby.Copy.Time))}`,
       Command: `swarm-node volume failover ${name}`,
     });
   if (backupAtMs !== undefined)
     choices.push({
-      Data: `the backup, made ${inSeconds(backupAtMs)}`,
+      Data: `the backup, made ${formatTimestamp(backupAtMs)}`,
       Command: "swarm-node restore FILE --force",
     });
   return [...choices, ...old.map(choiceOf)];
@@ -95,7 +95,7 @@ function argumentOf({ ID, Hostname }: VolumeNodeJson, copies: readonly VolumeCop
   return isUnique && /^\w[\w.-]*$/.test(Hostname) ? Hostname : ID;
 }
 
-function inSeconds(unixMs: number): string {
+function formatTimestamp(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d+/, "");
 }
 

@@ -5,7 +5,7 @@ import { parseUnlockKey } from "../base/identity/autolock.ts";
 import { type BackupHeader, sealBackup } from "../membership/backup/backup-file.ts";
 import { VOLUMES } from "./layout.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
-import { feed, type BackupParts } from "./parts.ts";
+import { withBorrowedParts, type BackupParts } from "./parts.ts";
 
 /** Yields the parts that come before the volumes. The caller has read the first one already. */
 export async function* stateParts(first: Buffer, rest: BackupParts): BackupParts {
@@ -32,7 +32,7 @@ export async function restoreState(
   const former = await leaveEmptySwarm(client, options);
   const formerAddress = listenAddr === undefined ? former?.address : undefined;
   const hasVolumes = swarmId !== undefined;
-  const restored = await feed(state, (source) =>
+  const restored = await withBorrowedParts(state, (source) =>
     client.swarm.restore(sealBackup(header, parseUnlockKey(key), source), {
       key,
       listenAddr,

@@ -18,7 +18,7 @@ import {
   outcomeWithoutBackup,
   type VolumeOutcome,
 } from "./outcomes.ts";
-import { feed, type BackupParts, volumesIn } from "./parts.ts";
+import { withBorrowedParts, type BackupParts, readVolumeArchives } from "./parts.ts";
 
 /** What the steps of one restore share. */
 export interface VolumeRestore extends RestoreSwarmOptions {
@@ -36,9 +36,9 @@ export async function restoreVolumes(
   const outcomes: VolumeOutcome[] = [];
   const unsaved = new Map<string, PinnedVolumeJson>();
   try {
-    const asked = restore.isInSwarm ? await pollVolumeCopies(restore.client, restore) : [];
-    for (const volume of asked) unsaved.set(volume.Name, volume);
-    for await (const saved of volumesIn(parts)) {
+    const polled = restore.isInSwarm ? await pollVolumeCopies(restore.client, restore) : [];
+    for (const volume of polled) unsaved.set(volume.Name, volume);
+    for await (const saved of readVolumeArchives(parts)) {
       const { name } = saved;
       outcomes.push({ Name: name, ...(await restoreVolume(restore, unsaved.get(name), saved)) });
       unsaved.delete(name);
@@ -54,19 +54,19 @@ export async function restoreVolumes(
 
 async function restoreVolume(
   restore: VolumeRestore,
-  asked: PinnedVolumeJson | undefined,
+  polled: PinnedVolumeJson | undefined,
   { name, archive }: { readonly name: string; readonly archive: BackupParts },
 ): Promise<Outcome> {
   const { header, isInSwarm, dryRun = false, force = false } = restore;
   if (!isInSwarm) return { State: "intact", Detail: "in the backup" };
   // Inspect the volume again, because the preceding imports may have taken hours.
-  const present = await inspectAfterImport(restore, name);
-  if (present?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
-  const isAsAsked =
-    asked?.Node?.ID === present.Node.ID &&
-    asked.Blocked === present.Blocked &&
-    asked.Move === undefined;
-  const volume = isAsAsked ? asked : present;
+  const current = await inspectAfterImport(restore, name);
+  if (current?.Node === undefined) return { State: "kept", Detail: "removed or released since" };
+  const isUnchanged =
+    polled?.Node?.ID === current.Node.ID &&
+    polled.Blocked === current.Blocked &&
+    polled.Move === undefined;
+  const volume = isUnchanged ? polled : current;
   if (!lacksData(volume)) {
     const outcome = outcomeWithoutBackup(volume);
     return dryRun && outcome.State === "kept" ? { ...outcome, State: "intact" } : outcome;
@@ -117,14 +117,16 @@ async function importVolume(
     const alone =
       (force && (await volumes.inspect(name)).ClusterVolumes !== undefined) || undefined;
     const options = { node, replace: force, alone, signal };
-    const begun = await feed(upload(), (source) => volumes.import(name, source, options));
+    const begun = await withBorrowedParts(upload(), (source) =>
+      volumes.import(name, source, options),
+    );
     for (const warning of begun.Warnings ?? []) say(`Warning: ${warning}`);
     const { Node: target } = await volumes.waitForMove(begun, { signal });
-    const givenUp = newerThanBackup(volume, header.createdAtMs).map(
+    const discarded = newerThanBackup(volume, header.createdAtMs).map(
       (copy) =>
         `. ${copy.Node.ID === target?.ID ? "Replaced" : "Not used"}, although it may be newer: ${copyText(copy)}`,
     );
-    return { State: "restored", Detail: `on node ${target?.Hostname}${givenUp.join("")}` };
+    return { State: "restored", Detail: `on node ${target?.Hostname}${discarded.join("")}` };
   } catch (error) {
     if (error instanceof NodeError || signal?.aborted === true) throw error;
     return { State: "waiting", Detail: messageOf(error).replace(/--replace|--alone/, "--force") };

@@ -5,7 +5,7 @@ import { damaged } from "../membership/backup/frames.ts";
 import { pollVolumeCopies } from "./poll-volumes.ts";
 import type { RestoreSwarmOptions } from "./options.ts";
 import { outcomesOfOthers, type VolumeOutcome } from "./outcomes.ts";
-import { skip } from "./parts.ts";
+import { drainParts } from "./parts.ts";
 import { restoreState, stateParts } from "./restore-state.ts";
 import { restoreVolumes } from "./restore-volumes.ts";
 
@@ -34,7 +34,7 @@ export async function restoreSwarm(
     const { Cluster: cluster } = (await client.info()).Swarm;
     const swarmRunsAlready = cluster !== undefined && cluster.ID === header.swarmId;
     let restored: SwarmRestoreResult = {};
-    if (swarmRunsAlready && !dryRun) await skip(state);
+    if (swarmRunsAlready && !dryRun) await drainParts(state);
     else restored = await restoreState(client, header, state, options);
 
     // Only a backup with volumes names its swarm.

@@ -81,9 +81,10 @@ function groupsToSave(
 }
 
 function requireReadable({ Name: name, Node: node, Blocked: isBlocked }: PinnedVolumeJson): void {
-  if (isBlocked === true) throw missing([name], "it is blocked; see `swarm-node volume ls`");
+  if (isBlocked === true)
+    throw volumeBackupError([name], "it is blocked; see `swarm-node volume ls`");
   if (node?.State === "down" || node?.State === "removed")
-    throw missing([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
+    throw volumeBackupError([name], `its node ${node.Hostname || node.ID} is ${node.State}`);
 }
 
 /** Yields the volumes' archives. Each must be consumed before the next. */
@@ -103,7 +104,7 @@ async function* exportArchives(
         const reason = isUnknownRoute(cause)
           ? "this manager has an earlier release"
           : messageOf(cause);
-        throw missing(names, reason, cause);
+        throw volumeBackupError(names, reason, cause);
       });
       if (next.done === true) return;
       if (next.value instanceof Uint8Array) yield next.value;
@@ -117,7 +118,7 @@ async function* exportArchives(
       const { Name: name, Consistent: isConsistent, Warning: warning } = note;
       if (warning !== undefined) say(`Warning: ${warning}`);
       if (isConsistent !== true && !asIs)
-        throw missing(
+        throw volumeBackupError(
           names,
           `containers use it, and its node cannot make a consistent copy. --as-is ${name} takes the files as they are`,
         );
@@ -147,7 +148,7 @@ async function findOmissions(
   }).flatMap(([kind, names]) => (names.length === 0 ? [] : [`${kind}: ${names.join(", ")}`]));
 }
 
-function missing(names: readonly string[], reason: string, cause?: unknown): NodeError {
+function volumeBackupError(names: readonly string[], reason: string, cause?: unknown): NodeError {
   const message = `cannot back up volume ${names.join(", ")}: ${reason.replace(/\.$/, "")}. The backup has failed. --exclude leaves a volume out.`;
   return new NodeError("unavailable", message, { cause });
 }

@@ -31,7 +31,7 @@ export function outsideAddresses(host: Host): readonly HostAddress[] {
         !isLoopback(address) &&
         !/^fe80:/i.test(address) &&
         !CONTAINER_INTERFACE.test(interfaceName) &&
-        !isOwnDevice(interfaceName),
+        !isWaggleDevice(interfaceName),
     );
 }
 
@@ -55,6 +55,6 @@ export function isUnspecified(address: string): boolean {
 }
 
 /** Whether `@waggle/host-network` created this network device. A user's `wglan` is not one of them. */
-export function isOwnDevice(name: string): boolean {
+export function isWaggleDevice(name: string): boolean {
   return /^wgl[ex]?-/.test(name);
 }

@@ -18,13 +18,13 @@ export interface TimerOptions {
 }
 
 /** Wraps a clock so that its timers do not keep the process alive. */
-export function inBackground(clock: Pick<Clock, "setTimer">): Pick<Clock, "setTimer"> {
+export function withUnrefTimers(clock: Pick<Clock, "setTimer">): Pick<Clock, "setTimer"> {
   return { setTimer: (delayMs, call) => clock.setTimer(delayMs, call, { ref: false }) };
 }
 
 /** The clock of a `WorkQueue`. Its times are those of `clock.awake`, which does not jump. */
 export function queueClock(clock: Clock): Pick<Clock, "now" | "setTimer"> {
-  return { ...inBackground(clock), now: clock.awake };
+  return { ...withUnrefTimers(clock), now: clock.awake };
 }
 
 /** Yields to the event loop. */

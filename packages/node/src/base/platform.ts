@@ -1,5 +1,5 @@
 import type { SystemInfo } from "@waggle/engine-api";
-import type { HostNetwork, HostNetworkOptions, NameStandInOptions } from "@waggle/host-network";
+import type { HostNetwork, HostNetworkOptions, FallbackDnsOptions } from "@waggle/host-network";
 import type { FileStoreOptions, Vfs } from "@waggle/raft-storage/file";
 import type { Relay, RelayOptions } from "@waggle/relay";
 import type { Executor, RecordFiles } from "@waggle/swarm-agent";
@@ -106,7 +106,7 @@ export interface HostNetworkPort {
   open(options: HostNetworkOptions): Promise<HostNetwork>;
   /** The kernel's IP routes (not HTTP routes). */
   routes(): Pick<NodeDescription, "hostRoutes" | "ipv6HostRoutes">;
-  startNameStandIn(options: NameStandInOptions): void;
+  startNameStandIn(options: FallbackDnsOptions): void;
   openRelay(options: RelayOptions): Promise<Relay>;
   /** Delays new connections while a relay is replaced. Needs the same privileges and programs as overlay networks. */
   readonly pauseConnections?: RelayOptions["pauseConnections"];

@@ -90,7 +90,7 @@ export interface NodeProgram {
   readonly version: string;
   /** A command that calls `runRelay` of `@waggle/relay/server`. Default: that package's own. */
   readonly relay?: readonly [string, ...string[]] | undefined;
-  /** A command that calls `runNameStandIn` of `@waggle/host-network`. */
+  /** A command that calls `runFallbackDns` of `@waggle/host-network`. */
   readonly nameStandIn: readonly [string, ...string[]];
 }
 

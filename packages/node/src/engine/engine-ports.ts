@@ -8,7 +8,7 @@ import { engineSocketOf } from "../base/setup.ts";
 import { fetchDiskReport } from "../protocols/data/calls.ts";
 import { dialNode } from "../peer/network/dial.ts";
 import { LOG_SEARCH_DIAL_GAP_MS } from "../protocols/limits.ts";
-import { readTaskLogs, unlessAbsent } from "../protocols/logs/client.ts";
+import { readTaskLogs, ignoreAbsentTask } from "../protocols/logs/client.ts";
 import { followResumed } from "../protocols/logs/resume.ts";
 import { createUsageClient } from "../protocols/usage/calls.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
@@ -91,7 +91,7 @@ function createLogsPort({ platform }: NodeContext, state: NodeState): EnginePort
   const inTurn = oneAtATime();
   return {
     taskLogs: (task, options) =>
-      unlessAbsent(taskLogs(clock, state, task, options), () => {
+      ignoreAbsentTask(taskLogs(clock, state, task, options), () => {
         const isNew =
           !options.follow && taskStateRank(task.status.state) <= taskStateRank("assigned");
         const view = state.member?.manager?.store.view();

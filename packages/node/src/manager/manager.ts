@@ -55,7 +55,7 @@ import { webhookCaller } from "./webhook-caller.ts";
 import { createManagerChannels } from "../peer/rpc/manager-channels.ts";
 import { ArtifactStore } from "./artifacts/artifact-store.ts";
 import { serveManager } from "./serve-manager.ts";
-import { hadLog, logFolderOf, witnessOf } from "../member-files.ts";
+import { hadLog, logFolderOf, witnessFilePath } from "../member-files.ts";
 import { connectData } from "../protocols/data/calls.ts";
 import { connectVolumes } from "../protocols/volumes/client.ts";
 
@@ -250,7 +250,7 @@ async function openStorage(
     // Another manager may have free disk space.
     handOver().catch(() => undefined);
   };
-  const witnessFile = witnessOf(dataDirectory, identity.manager);
+  const witnessFile = witnessFilePath(dataDirectory, identity.manager);
   const storage = await openLog(disk, directory, logKeys, {
     onDiskFull,
     witnessFile,
@@ -259,7 +259,7 @@ async function openStorage(
   return { storage, room: spaceGuard };
 }
 
-interface RaftParts {
+interface RaftDependencies {
   readonly store: SwarmStore;
   readonly storage: FileRaftStore;
   readonly metrics: MetricsRegistry;
@@ -268,7 +268,7 @@ interface RaftParts {
 
 async function startRaft(
   { electionTimeoutMs, identity, isFirst, platform, logger, onDiskStalled }: StartManagerOptions,
-  { store, storage, dialer, metrics }: RaftParts,
+  { store, storage, dialer, metrics }: RaftDependencies,
 ): Promise<RaftNode> {
   const { raftId, formerRaftIds = [] } = identity.manager;
   const { clock, random } = platform;

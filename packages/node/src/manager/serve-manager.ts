@@ -13,7 +13,7 @@ import type { ManagerMonitor } from "./monitoring/manager-monitor.ts";
 import { type ProtocolName, PROTOCOLS } from "../peer/network/protocols.ts";
 import type { ConnectionHandler, NodeNetwork } from "../peer/network/node-network.ts";
 import type { Peer } from "../peer/network/peer.ts";
-import { isOwn } from "../peer/network/member-addresses.ts";
+import { isLocalAddress } from "../peer/network/member-addresses.ts";
 import { logPosition } from "./raft/log-position.ts";
 import type { ManagerDialer } from "./raft/manager-dialer.ts";
 import { serveRpc } from "../peer/rpc/server.ts";
@@ -49,7 +49,8 @@ export function serveManager(options: ServeManagerOptions): ManagerService {
     swarmSecret,
     clock,
     probe: (address) => platform.network.probe(parseAddress(address)),
-    isThisMachine: (host) => isUnspecified(network.address.host) && isOwn(host, platform.network),
+    isThisMachine: (host) =>
+      isUnspecified(network.address.host) && isLocalAddress(host, platform.network),
   });
   const serveRaft: ConnectionHandler = (connection, peer) =>
     raft.accept(connection, (raftId) => {

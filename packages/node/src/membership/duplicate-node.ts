@@ -14,7 +14,7 @@ export async function resumeUnlessDuplicate(
 ): Promise<void> {
   const address = await findOriginal(context, identity);
   if (address === undefined) state.member = await resumeSwarm(context, identity);
-  else state.copy = refuse(context, identity, address);
+  else state.copy = becomeDuplicate(context, identity, address);
 }
 
 /** Ends the member, because the managers know that another process runs as its node at `address`. Never rejects. */
@@ -27,7 +27,7 @@ export async function stopAsDuplicate(
     const { member } = state;
     if (member === undefined) return;
     state.member = undefined;
-    state.copy = refuse(context, member.identity, address);
+    state.copy = becomeDuplicate(context, member.identity, address);
     await member.stop({ tasks: "stop" });
   });
   await ended.catch((error: unknown) => {
@@ -35,7 +35,7 @@ export async function stopAsDuplicate(
   });
 }
 
-function refuse(context: NodeContext, identity: Identity, address: string): DuplicateNode {
+function becomeDuplicate(context: NodeContext, identity: Identity, address: string): DuplicateNode {
   const problem =
     `Node ${identity.nodeId} already runs at ${address}, so this data directory is a copy. This node runs no tasks.` +
     " To add this machine to the swarm, run `docker swarm leave` here, then join. To move the node here, stop it there," +

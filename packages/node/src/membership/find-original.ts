@@ -24,7 +24,7 @@ export async function findOriginal(
     // Only for dialling. The stored address may belong to the original.
     network = await openNodeNetwork(context, { host: "127.0.0.1", port: 0 });
     network.setIdentity(identity);
-    return (await Promise.any(ask(network, identity, done.signal))) ?? undefined;
+    return (await Promise.any(startHolderQueries(network, identity, done.signal))) ?? undefined;
   } catch (error) {
     context.logger.debug("no other process with this identity was found", {
       error: messageOf(error),
@@ -37,7 +37,7 @@ export async function findOriginal(
 }
 
 /** Starts concurrent queries for another process with this identity. Each promise resolves to its address, or to `null` if there is none, and rejects without a valid response. */
-function ask(
+function startHolderQueries(
   network: NodeNetwork,
   identity: Identity,
   done: AbortSignal,

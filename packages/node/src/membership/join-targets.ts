@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { type Address, formatAddress } from "@waggle/transport";
 import { type Host, isLoopback, isUnspecified } from "../base/addresses.ts";
 import { NodeError } from "../base/errors.ts";
-import { isOwn } from "../peer/network/member-addresses.ts";
+import { isLocalAddress } from "../peer/network/member-addresses.ts";
 import {
   adviseListenAddress,
   DEFAULT_PORT,
@@ -62,7 +62,7 @@ export function assertNotItself(
   const itself = targets.find(
     ({ ip, address }) =>
       address.port === listening.port &&
-      (ip === listening.host || (isUnspecified(listening.host) && isOwn(ip, host))),
+      (ip === listening.host || (isUnspecified(listening.host) && isLocalAddress(ip, host))),
   );
   if (itself === undefined) return;
   const { address, ip } = itself;

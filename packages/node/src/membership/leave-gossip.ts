@@ -7,7 +7,7 @@ import type { NodeAddresses } from "../peer/network/dial.ts";
 
 const LEAVE_TIMEOUT_MS = 3_000;
 
-export interface Leaving extends AgentStopOptions {
+export interface LeaveGossipOptions extends AgentStopOptions {
   readonly isRestartRecorded: boolean;
   readonly agent: Pick<Agent, "aloneSinceMs"> | undefined;
   /** The other managers. */
@@ -21,14 +21,17 @@ export interface Leaving extends AgentStopOptions {
  *
  * Managers replace the tasks of a node that has left, unless they have recorded its restart. If no manager is reachable, the other nodes expect a node that has left to return.
  */
-export async function leaveGossip(gossip: GossipNetwork, leaving: Leaving): Promise<void> {
-  const { tasks, announcesRestart, isRestartRecorded, agent, managers, clock, logger } = leaving;
+export async function leaveGossip(
+  gossip: GossipNetwork,
+  options: LeaveGossipOptions,
+): Promise<void> {
+  const { tasks, announcesRestart, isRestartRecorded, agent, managers, clock, logger } = options;
   const hasNoManagers =
     agent?.aloneSinceMs() !== undefined ||
     managers.every(({ announced }) => announced === undefined);
-  const helps =
+  const shouldAnnounce =
     tasks === "stop" ? !hasNoManagers : isRestartRecorded || (announcesRestart && hasNoManagers);
-  if (!helps) return;
+  if (!shouldAnnounce) return;
   await gossip.leave(timeoutSignal(clock, LEAVE_TIMEOUT_MS)).catch((error: unknown) => {
     logger.debug("other nodes may not know that this one has left", { error: messageOf(error) });
   });

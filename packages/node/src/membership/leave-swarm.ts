@@ -71,7 +71,7 @@ async function demoteUntilRemoved(
 ): Promise<void> {
   const deadline = clock.awake() + STEP_DOWN_TIMEOUT_MS;
   let reason = "the other managers did not answer in time";
-  let asking = false;
+  let isDemoting = false;
   while (manager.isMember() && !member.isDemoted()) {
     if (clock.awake() > deadline) {
       logger.warn("left the swarm, but the other managers still count this one: demote its node", {
@@ -80,14 +80,14 @@ async function demoteUntilRemoved(
       return;
     }
     // Not awaited: there is no response if this manager is removed from the group during the call.
-    if (!asking) {
-      asking = true;
+    if (!isDemoting) {
+      isDemoting = true;
       demote(member.identity.nodeId, manager.control)
         .catch((error: unknown) => {
           reason = messageOf(error);
         })
         .finally(() => {
-          asking = false;
+          isDemoting = false;
         });
     }
     await sleep(clock, STEP_DOWN_POLL_MS);

@@ -1,7 +1,7 @@
 import type { Conditions } from "../base/conditions.ts";
 import { codeOf, messageOf } from "../base/errors.ts";
 import type { Identity } from "../base/identity/identity.ts";
-import { witnessOf } from "../member-files.ts";
+import { witnessFilePath } from "../member-files.ts";
 
 /**
  * Why the manager of a node does not run.
@@ -52,7 +52,7 @@ export function describeOutage(
     case "lost-log":
       return (
         `The manager on this node has lost its Raft log, or a part of it: ${reason}. It does not vote. Its tasks continue.` +
-        ` ${repairOf(identity, dataDirectory)}`
+        ` ${repairAdvice(identity, dataDirectory)}`
       );
     case "disk":
       return (
@@ -65,7 +65,7 @@ export function describeOutage(
 }
 
 /** The repair advice. It never suggests a quorum recovery, which on this node would drop committed changes. */
-function repairOf(
+function repairAdvice(
   { nodeId, manager, managers, credentials }: Identity,
   dataDirectory: string,
 ): string {
@@ -73,7 +73,7 @@ function repairOf(
     return (
       "It is the only manager. Put the complete log back, and restart the node. Or run `docker swarm leave --force`, then" +
       " `swarm-node restore` with a backup. To continue with an older copy of the log, and lose all later changes, delete" +
-      ` ${witnessOf(dataDirectory, manager)} and restart the node.`
+      ` ${witnessFilePath(dataDirectory, manager)} and restart the node.`
     );
   }
   const rejoin =

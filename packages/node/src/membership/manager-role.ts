@@ -116,7 +116,7 @@ export class ManagerRole {
       this.#isQueued = false;
       this.#cancelRetry?.();
       if (signal.aborted) return;
-      const isDone = await this.#adjust().catch((error: unknown) => {
+      const isDone = await this.#reconcile().catch((error: unknown) => {
         context.logger.warn("cannot apply the role of this node yet; trying again", {
           error: messageOf(error),
         });
@@ -128,7 +128,7 @@ export class ManagerRole {
   }
 
   /** Reconciles the role once. Returns false if a retry is needed. */
-  async #adjust(): Promise<boolean> {
+  async #reconcile(): Promise<boolean> {
     const { context, identity } = this.#options;
     if (this.isDemoted()) await this.#demote();
     if (identity.current.manager === undefined) await this.#deleteState();
@@ -167,7 +167,7 @@ export class ManagerRole {
     else if (kind === "disk") await this.start(AS_MEMBER);
     if (this.#outage?.kind !== "lost-log") return;
     if (this.#retired === undefined) void this.#retire();
-    else await this.#renew(this.#retired);
+    else await this.#replaceRaftId(this.#retired);
   }
 
   /**
@@ -200,7 +200,7 @@ export class ManagerRole {
    * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an operator could still put the
    * log back. After a crash before the deletion, the old log does not fit the new key, and counts as lost again.
    */
-  async #renew({ trust, managers }: AuthorityAnswer): Promise<void> {
+  async #replaceRaftId({ trust, managers }: AuthorityAnswer): Promise<void> {
     const { context, identity } = this.#options;
     const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
     identity.adoptTrust(trust);

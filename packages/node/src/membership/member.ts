@@ -66,10 +66,10 @@ export class Member {
   readonly #context: NodeContext;
   readonly #options: StartMemberOptions;
   readonly #identity: IdentityStore;
-  readonly #keeper: CertificateRenewer;
+  readonly #renewer: CertificateRenewer;
   readonly #peers: PeerAddresses;
   readonly #stopped = new AbortController();
-  #keeping: Promise<void> | undefined;
+  #renewalLoop: Promise<void> | undefined;
   #watching: Promise<void> | undefined;
   #role: ManagerRole | undefined;
   #agent: Agent | undefined;
@@ -102,7 +102,7 @@ export class Member {
       nodes: () => this.manager?.knownNodes() ?? [],
       announcedBy: (nodeId) => this.#gossip?.addressOf(nodeId),
     });
-    this.#keeper = new CertificateRenewer({
+    this.#renewer = new CertificateRenewer({
       identity: this.#identity,
       local: () => this.#ownManager(),
       remote: () => this.#otherManagers(),
@@ -137,7 +137,7 @@ export class Member {
 
   /** Why the managers refuse this node, for users. Empty if they do not. */
   get problem(): string {
-    if (this.#removal === undefined) return this.#keeper.problem;
+    if (this.#removal === undefined) return this.#renewer.problem;
     const stopped = this.agent.taskStatuses().every(hasEnded) ? "were stopped" : "are stopping";
     const tasks = this.#context.tasksWhenRemoved === "keep" ? "were kept" : stopped;
     return (
@@ -148,7 +148,7 @@ export class Member {
 
   /** Whether the managers have said that this node is not a member any more. */
   get wasRemoved(): boolean {
-    return this.#removal !== undefined || this.#keeper.wasRemoved;
+    return this.#removal !== undefined || this.#renewer.wasRemoved;
   }
 
   get agent(): Agent {
@@ -186,7 +186,7 @@ export class Member {
     await this.#startRole(gossip);
     const isHeld =
       context.holdsUpgrade === true && nodeKey !== undefined && credentials === undefined;
-    if (!isHeld) this.#keeping = this.#keeper.run();
+    if (!isHeld) this.#renewalLoop = this.#renewer.run();
     if (this.#options.isFirst) await this.#untilCertified();
     await context.tenancy?.begin(nodeId, this.#stopped.signal);
     const { networks, relay } = await traffic.open(secretsOnDisk(context, this.identity) === "all");
@@ -262,7 +262,7 @@ export class Member {
     await this.#role?.stop();
     this.#gossip?.stop();
     await this.#knownPeers?.close();
-    await this.#keeping;
+    await this.#renewalLoop;
     await this.#watching;
     await this.#identity.flush();
     await this.network.close();
@@ -324,7 +324,7 @@ export class Member {
     this.#role = role;
     this.network.onRefused((reason) => {
       if (reason === "revoked") role.ended("removed");
-      this.#keeper.refreshTrust();
+      this.#renewer.refreshTrust();
     });
     await role.start(this.#options);
     role.check();
@@ -336,7 +336,7 @@ export class Member {
     if (stage !== before.trust?.upgradeStage) logUpgrade(this.#context.logger, stage);
     if (dialsWithSharedKeys(before) && !dialsWithSharedKeys(identity)) this.manager?.reconnect();
     if (identity.trust === before.trust && identity.credentials === before.credentials) return;
-    this.#keeper.check();
+    this.#renewer.check();
     this.#role?.check();
     if (identity.credentials !== before.credentials) this.#agent?.retrySession();
   }
@@ -352,7 +352,7 @@ export class Member {
     agent.subscribe((event) => {
       if (event.type === "session:opened") {
         this.#removal = undefined;
-        this.#keeper.forgetProblem();
+        this.#renewer.forgetProblem();
         // The certificate may have changed while the session was opened.
         agent.refreshDescription();
       } else if (event.type === "session:refused" && event.reason.startsWith(IDENTITY_IN_USE)) {
@@ -360,14 +360,14 @@ export class Member {
         this.#gossip?.stop();
         this.#context.onCopyRefused?.(event.reason.slice(IDENTITY_IN_USE.length));
       } else if (event.type === "session:refused") {
-        if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#keeper.refreshTrust();
+        if (event.reason === CERTIFICATE_NOT_ACCEPTED) this.#renewer.refreshTrust();
         if (!event.fatal) return;
         if (this.#removal === undefined && stopsTasks) void this.attachments?.disconnectAll();
         this.#removal = event.reason;
       } else if (event.type === "session:lost" && !event.opened) {
         // The swarm may have changed to certificates, or to gossip keys without which moved managers cannot be found.
         const hasHints = (this.#context.peerAddresses ?? []).length > 0;
-        if (hasHints || dialsWithSharedKeys(this.identity)) this.#keeper.refreshTrust();
+        if (hasHints || dialsWithSharedKeys(this.identity)) this.#renewer.refreshTrust();
       } else if (event.type === "restart:recorded") {
         this.#isRestartRecorded = true;
       } else if (event.type === "managers:changed" && this.identity.manager === undefined) {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { codeOf } from "../base/errors.ts";
 import type { Disk, Platform } from "../base/platform.ts";
-import { logFolders } from "../member-files.ts";
+import { listLogFolders } from "../member-files.ts";
 import { readIdentity, unlockIdentity, writeIdentity } from "../base/identity/identity-file.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import { createLogKey, type ManagerKeys } from "../base/identity/identity.ts";
@@ -26,7 +26,7 @@ export async function relock(options: RelockOptions): Promise<void> {
   if (manager === undefined || trust?.role !== "manager") return;
   const { unlockKey } = trust;
   if (manager.unlockKey === unlockKey) return;
-  for (const folder of await logFolders(disk, dataDirectory)) {
+  for (const folder of await listLogFolders(disk, dataDirectory)) {
     await relockBackup(disk, join(dataDirectory, folder), manager.unlockKey, unlockKey);
   }
   await changeLogKey(options, {

@@ -4,7 +4,11 @@ import { addChecksum, writeIdentity } from "../base/identity/identity-file.ts";
 import type { Identity } from "../base/identity/identity.ts";
 import { type Host, isUnspecified } from "../base/addresses.ts";
 import { openNodeNetwork } from "../peer/network/node-network.ts";
-import { chooseAddresses, isOwn, memberAddresses } from "../peer/network/member-addresses.ts";
+import {
+  chooseAddresses,
+  isLocalAddress,
+  memberAddresses,
+} from "../peer/network/member-addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import { followAddress } from "./address/follow.ts";
 import { type Member, startMember } from "./member.ts";
@@ -15,7 +19,7 @@ import { type Member, startMember } from "./member.ts";
  */
 export async function resumeSwarm(context: NodeContext, stored: Identity): Promise<Member> {
   const { disk, network: host } = context.platform;
-  const identity = await followAddress(context, await addressesAtStart(context, stored, host));
+  const identity = await followAddress(context, await resolveStartAddresses(context, stored, host));
   const network = await openNodeNetwork(context, parseAddress(identity.listenAddress));
   if (identity !== stored) await writeIdentity(disk, context.dataDirectory, identity);
   else await addChecksum(disk, context.dataDirectory, identity);
@@ -28,14 +32,14 @@ export async function resumeSwarm(context: NodeContext, stored: Identity): Promi
  * its new address by gossip, and the others store it.
  * @throws NodeError `invalid-argument`
  */
-export async function addressesAtStart(
+export async function resolveStartAddresses(
   { listenAddress, advertiseAddress }: Pick<NodeContext, "listenAddress" | "advertiseAddress">,
   identity: Identity,
   host: Host,
 ): Promise<Identity> {
-  if (advertiseAddress === undefined) return movedTo(listenAddress, identity, host);
+  if (advertiseAddress === undefined) return applyListenAddress(listenAddress, identity, host);
   const stored = parseAddress(identity.listenAddress);
-  const canListenThere = isUnspecified(stored.host) || isOwn(stored.host, host);
+  const canListenThere = isUnspecified(stored.host) || isLocalAddress(stored.host, host);
   const started = listenAddress ?? (canListenThere ? identity.listenAddress : undefined);
   const { listen, advertise } = await chooseAddresses(
     { started, listenAddress: "", advertiseAddress },
@@ -55,7 +59,7 @@ export async function addressesAtStart(
  * Applies a changed listen address. Without `--advertise-addr`, a manager may move only if its old address is gone from this machine, as after the restoration of a backup on another one.
  * @throws NodeError `invalid-argument`
  */
-export function movedTo(
+export function applyListenAddress(
   listenAddress: string | undefined,
   identity: Identity,
   machine: Pick<Host, "addresses">,
@@ -71,7 +75,10 @@ export function movedTo(
   if (identity.advertiseAddress !== identity.listenAddress) {
     return { ...identity, listenAddress: moved };
   }
-  if (identity.manager !== undefined && isOwn(parseAddress(identity.listenAddress).host, machine)) {
+  if (
+    identity.manager !== undefined &&
+    isLocalAddress(parseAddress(identity.listenAddress).host, machine)
+  ) {
     throw new NodeError(
       "invalid-argument",
       `the other managers know this one at ${identity.listenAddress} and would not find it at ${moved}.` +

@@ -1,4 +1,4 @@
-import { contentOf } from "../protocols/certificates/own-certificate.ts";
+import { parseOwnCertificate } from "../protocols/certificates/own-certificate.ts";
 import { METRICS_COLLECT_TIMEOUT_MS } from "../task-networks/limits.ts";
 import type { NodeState } from "../membership/node-state.ts";
 import type { NodeContext } from "../base/context.ts";
@@ -17,7 +17,7 @@ export function nodeMetrics(context: Context, state: NodeState): () => Promise<M
 function membershipMetrics({ hostname, program }: Context, state: NodeState): MetricFamily[] {
   const certificate = () => {
     const credentials = state.member?.identity.credentials;
-    return credentials && contentOf(credentials);
+    return credentials && parseOwnCertificate(credentials);
   };
   const role = (): string => {
     if (state.locked !== undefined) return "manager";

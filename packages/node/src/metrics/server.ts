@@ -44,11 +44,13 @@ function* linesOf(families: Iterable<MetricFamily>): Generator<string> {
 }
 
 function lineOf(name: string, { suffix = "", labels = {}, value }: MetricSample): string {
-  const pairs = Object.entries(labels).map(([label, text]) => `${label}="${escaped(text)}"`);
+  const pairs = Object.entries(labels).map(
+    ([label, text]) => `${label}="${escapeLabelValue(text)}"`,
+  );
   return `${name}${suffix}${pairs.length === 0 ? "" : `{${pairs.join(",")}}`} ${value}\n`;
 }
 
-function escaped(text: string): string {
+function escapeLabelValue(text: string): string {
   return text.replaceAll(/["\\\n]/g, (found) => (found === "\n" ? String.raw`\n` : `\\${found}`));
 }
 
@@ -76,7 +78,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
     "--metrics-addr",
     DEFAULT_PORT,
   );
-  const answer = async (
+  const handleRequest = async (
     { url = "", method }: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> => {
@@ -92,7 +94,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<Metri
     connectionsCheckingInterval: METRICS_REQUEST_TIMEOUT_MS,
   };
   const server = createServer(timeouts, (request, response) => {
-    answer(request, response).catch((error: unknown) => {
+    handleRequest(request, response).catch((error: unknown) => {
       logger.debug("metrics not sent", { error: messageOf(error) });
       response.destroy();
     });

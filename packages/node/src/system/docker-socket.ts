@@ -10,9 +10,9 @@ import { lockDataDirectory } from "./data-directory/lock.ts";
 import { codeOf, messageOf, NodeError } from "../base/errors.ts";
 import { DOCKER_SOCKET_CHECK_MS } from "../base/limits.ts";
 import type { Logger } from "../base/logger.ts";
-import { giveToGroup, provideSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
+import { grantGroupAccess, ensureSharedFolder, SHARED_FOLDER, shortName } from "./shared-socket.ts";
 
-const USUAL = "/run/docker.sock";
+const DEFAULT_DOCKER_SOCKET = "/run/docker.sock";
 const PROXY_SOCKET_PREFIX = join(SHARED_FOLDER, "steady-");
 
 /** Where the Engine listens while a node has its usual socket. */
@@ -27,8 +27,8 @@ export interface DockerSocketOptions {
 
 /** Resolves `path` to the Engine's real socket, in case a node has taken it over. */
 export function behindNode(path: string): string {
-  const isUsual = path === USUAL || path === `/var${USUAL}`;
-  return isUsual && takenBy() !== undefined ? MOVED_ENGINE_SOCKET : path;
+  const isUsual = path === DEFAULT_DOCKER_SOCKET || path === `/var${DEFAULT_DOCKER_SOCKET}`;
+  return isUsual && readProxyTarget() !== undefined ? MOVED_ENGINE_SOCKET : path;
 }
 
 /**
@@ -36,21 +36,21 @@ export function behindNode(path: string): string {
  * @throws NodeError. The Engine has its socket then.
  */
 export async function takeDockerSocket(options: DockerSocketOptions): Promise<() => Promise<void>> {
-  const steady = steadySocketOf(options.socketPath);
+  const proxySocket = proxySocketPath(options.socketPath);
   const unlock = await lock();
   try {
-    await take(steady, options);
-    await giveToGroup(steady, options.socketGroup);
+    await take(proxySocket, options);
+    await grantGroupAccess(proxySocket, options.socketGroup);
   } catch (cause) {
     await restoreDockerSocket(options.socketPath).finally(unlock);
     throw cause instanceof NodeError ? cause : cannotTake(messageOf(cause), cause);
   }
   const stopped = new AbortController();
-  const kept = keepTaken(steady, options, stopped.signal);
+  const kept = keepTaken(proxySocket, options, stopped.signal);
   return async () => {
     stopped.abort();
     await kept;
-    await giveBack().finally(unlock);
+    await restoreEngineSocket().finally(unlock);
   };
 }
 
@@ -59,8 +59,8 @@ export async function takeDockerSocket(options: DockerSocketOptions): Promise<()
  * which otherwise stays for containers of `docker run` that have mounted it.
  */
 export async function restoreDockerSocket(socketPath?: string): Promise<void> {
-  const prefix = socketPath === undefined ? PROXY_SOCKET_PREFIX : steadySocketOf(socketPath);
-  if (takenBy()?.startsWith(prefix) === true) await giveBack();
+  const prefix = socketPath === undefined ? PROXY_SOCKET_PREFIX : proxySocketPath(socketPath);
+  if (readProxyTarget()?.startsWith(prefix) === true) await restoreEngineSocket();
   for (const name of await readdir(SHARED_FOLDER).catch(() => [])) {
     const path = join(SHARED_FOLDER, name);
     if (path.startsWith(prefix)) await rm(path, { force: true });
@@ -70,7 +70,7 @@ export async function restoreDockerSocket(socketPath?: string): Promise<void> {
 async function lock(): Promise<() => Promise<void>> {
   if (process.platform !== "linux" || process.getuid?.() !== 0)
     throw cannotTake("that needs root on Linux");
-  await provideSharedFolder().catch((cause: unknown) => {
+  await ensureSharedFolder().catch((cause: unknown) => {
     throw cannotTake(messageOf(cause), cause);
   });
   return lockDataDirectory(SHARED_FOLDER).catch((cause: unknown) => {
@@ -79,39 +79,41 @@ async function lock(): Promise<() => Promise<void>> {
 }
 
 async function keepTaken(
-  steady: string,
+  proxySocket: string,
   options: DockerSocketOptions,
   signal: AbortSignal,
 ): Promise<void> {
   let lastReason: string | undefined;
   while (await sleep(DOCKER_SOCKET_CHECK_MS, true, { signal }).catch(() => false)) {
-    const reason = await take(steady, options).then(() => undefined, messageOf);
+    const reason = await take(proxySocket, options).then(() => undefined, messageOf);
     if (reason !== undefined && reason !== lastReason)
-      options.logger.warn(`could not make ${USUAL} lead to this node`, { reason });
+      options.logger.warn(`could not make ${DEFAULT_DOCKER_SOCKET} lead to this node`, { reason });
     lastReason = reason;
   }
 }
 
-async function take(steady: string, options: DockerSocketOptions): Promise<void> {
+async function take(proxySocket: string, options: DockerSocketOptions): Promise<void> {
   const { provideSteadySocket } = await import("@waggle/swarm-agent/internal");
-  await provideSharedFolder();
-  await provideSteadySocket(steady, resolve(options.socketPath));
-  const isNew = ((await stat(steady)).mode & 0o060) === 0;
-  if (isNew) await giveToGroup(steady, options.socketGroup);
-  const holder = takenBy();
-  if (holder === steady) return;
-  const found = await lstat(USUAL).catch(() => undefined);
+  await ensureSharedFolder();
+  await provideSteadySocket(proxySocket, resolve(options.socketPath));
+  const isNew = ((await stat(proxySocket)).mode & 0o060) === 0;
+  if (isNew) await grantGroupAccess(proxySocket, options.socketGroup);
+  const holder = readProxyTarget();
+  if (holder === proxySocket) return;
+  const found = await lstat(DEFAULT_DOCKER_SOCKET).catch(() => undefined);
   if (found !== undefined && holder === undefined)
-    await replace(MOVED_ENGINE_SOCKET, (path) => link(USUAL, path));
+    await replace(MOVED_ENGINE_SOCKET, (path) => link(DEFAULT_DOCKER_SOCKET, path));
   // Relative, so that it also works in a container that mounts /run elsewhere.
-  await replace(USUAL, (path) => symlink(relative(dirname(USUAL), steady), path));
+  await replace(DEFAULT_DOCKER_SOCKET, (path) =>
+    symlink(relative(dirname(DEFAULT_DOCKER_SOCKET), proxySocket), path),
+  );
 }
 
-async function giveBack(): Promise<void> {
-  if (takenBy() !== undefined) {
-    await rename(MOVED_ENGINE_SOCKET, USUAL).catch(async (error: unknown) => {
+async function restoreEngineSocket(): Promise<void> {
+  if (readProxyTarget() !== undefined) {
+    await rename(MOVED_ENGINE_SOCKET, DEFAULT_DOCKER_SOCKET).catch(async (error: unknown) => {
       if (codeOf(error) !== "ENOENT") throw error;
-      await rm(USUAL);
+      await rm(DEFAULT_DOCKER_SOCKET);
     });
   }
   await rm(MOVED_ENGINE_SOCKET, { force: true });
@@ -127,23 +129,23 @@ async function replace(path: string, create: (path: string) => Promise<void>): P
 }
 
 /** The proxy socket to which the usual one leads, if a node has taken it. */
-function takenBy(): string | undefined {
+function readProxyTarget(): string | undefined {
   try {
-    const target = resolve(dirname(USUAL), readlinkSync(USUAL));
+    const target = resolve(dirname(DEFAULT_DOCKER_SOCKET), readlinkSync(DEFAULT_DOCKER_SOCKET));
     return target.startsWith(PROXY_SOCKET_PREFIX) ? target : undefined;
   } catch {
     return undefined;
   }
 }
 
-function steadySocketOf(socketPath: string): string {
+function proxySocketPath(socketPath: string): string {
   return `${PROXY_SOCKET_PREFIX}${shortName(socketPath)}.sock`;
 }
 
 function cannotTake(reason: string, cause?: unknown): NodeError {
   return new NodeError(
     "unavailable",
-    `the node cannot take ${USUAL}: ${reason}. Nothing was changed. Start it without --take-docker-socket.`,
+    `the node cannot take ${DEFAULT_DOCKER_SOCKET}: ${reason}. Nothing was changed. Start it without --take-docker-socket.`,
     { cause },
   );
 }

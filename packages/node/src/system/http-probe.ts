@@ -5,7 +5,7 @@ import { addAbortSignal, type Readable } from "node:stream";
 import type { HostNetworkPort } from "../base/platform.ts";
 import { readExcerpt } from "./page-excerpt.ts";
 
-export const askTask: NonNullable<HostNetworkPort["askTask"]> = async (address, options) => {
+export const httpProbe: NonNullable<HostNetworkPort["askTask"]> = async (address, options) => {
   const { isH2c, signal } = options;
   const { host, protocol, pathname, search } = new URL(options.url);
   const path = pathname + search;

@@ -8,13 +8,13 @@ import {
   parseIpv4,
   parseIpv6,
 } from "@waggle/swarm-state/internal";
-import { isOwnDevice } from "../base/addresses.ts";
+import { isWaggleDevice } from "../base/addresses.ts";
 import { ROUTE_TABLE_BYTES_MAX } from "../task-networks/limits.ts";
 
 /** Routes with shorter prefixes are ignored: they merely override the default route, as with VPNs. */
 const PREFIX_LENGTH_MIN = 8;
 /** Flags of IPv6 routes that lead to no other machine: `RTF_REJECT`, `RTF_ANYCAST`, `RTF_LOCAL`. */
-const NO_WAY_OUT = 0x200 | 0x10_0000 | 0x8000_0000;
+const NON_FORWARDING_FLAGS = 0x200 | 0x10_0000 | 0x8000_0000;
 /** The IPv6 addresses that networks can have: `2000::/3` and `fc00::/7`. */
 const UNICAST = /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/;
 
@@ -75,7 +75,7 @@ export function parseIpv6RouteTable(text: string): HostRoute[] {
     const [first = "", length = "", , , gateway = "", , , , flags = "", device] = line
       .trim()
       .split(/\s+/);
-    if (device === undefined || (parseInt(flags, 16) & NO_WAY_OUT) !== 0) return [];
+    if (device === undefined || (parseInt(flags, 16) & NON_FORWARDING_FLAGS) !== 0) return [];
     const subnet = ipv6SubnetOf(BigInt(`0x${first}`), parseInt(length, 16));
     return [{ subnet, device, isDirect: /^0+$/.test(gateway) }];
   });
@@ -86,7 +86,7 @@ export function selectRoutes(routes: readonly HostRoute[]): readonly HostRoute[]
   const bySubnet = new Map<string, HostRoute>();
   for (const route of routes.toSorted((a, b) => Number(b.isDirect) - Number(a.isDirect))) {
     const isWanted =
-      route.device !== "lo" && !isOwnDevice(route.device) && !bySubnet.has(route.subnet);
+      route.device !== "lo" && !isWaggleDevice(route.device) && !bySubnet.has(route.subnet);
     if (isWanted && Number(route.subnet.split("/")[1]) >= PREFIX_LENGTH_MIN)
       bySubnet.set(route.subnet, route);
   }

@@ -1,7 +1,7 @@
 import { createEngineApi, type EngineApi, type EnginePorts } from "@waggle/engine-api";
 import { messageOf } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
-import { giveToGroup, provideSharedFolder } from "./shared-socket.ts";
+import { grantGroupAccess, ensureSharedFolder } from "./shared-socket.ts";
 import { assertSocketFree } from "./socket-path.ts";
 
 /** Where a node serves its API. */
@@ -21,7 +21,7 @@ export interface ServedApi {
 
 /** @throws NodeError, or the system's error. Nothing listens then. */
 export async function serveApi(
-  ports: EnginePorts,
+  deps: EnginePorts,
   { socketPath, sharedSocketPath, socketGroup, logger }: ApiSockets & { readonly logger: Logger },
 ): Promise<ServedApi> {
   const apis: EngineApi[] = [];
@@ -29,14 +29,14 @@ export async function serveApi(
     await Promise.all(apis.map((api) => api.close()));
   };
   const listen = async (path: string): Promise<string> => {
-    const api = createEngineApi(ports);
+    const api = createEngineApi(deps);
     apis.push(api);
     await api.listen(path);
     return path;
   };
   const listenShared = async (path: string): Promise<string | undefined> => {
     try {
-      await provideSharedFolder();
+      await ensureSharedFolder();
       await assertSocketFree(path);
       return await listen(path);
     } catch (error) {
@@ -48,9 +48,9 @@ export async function serveApi(
     // Clients wait for the main socket, so open the shared one first.
     const shared =
       sharedSocketPath === undefined ? undefined : await listenShared(sharedSocketPath);
-    if (shared !== undefined) await giveToGroup(shared, socketGroup);
+    if (shared !== undefined) await grantGroupAccess(shared, socketGroup);
     await listen(socketPath);
-    if (shared === undefined) await giveToGroup(socketPath, socketGroup);
+    if (shared === undefined) await grantGroupAccess(socketPath, socketGroup);
     return { socketPath: shared ?? socketPath, close };
   } catch (error) {
     await close();

@@ -33,7 +33,7 @@ export function shortName(path: string): string {
  * Creates the shared socket folder if it is missing.
  * @throws the system's error.
  */
-export async function provideSharedFolder(): Promise<void> {
+export async function ensureSharedFolder(): Promise<void> {
   // Whatever the umask is.
   if ((await mkdir(SHARED_FOLDER, { recursive: true })) !== undefined)
     await chmod(SHARED_FOLDER, 0o755);
@@ -43,7 +43,7 @@ export async function provideSharedFolder(): Promise<void> {
  * Lets the members of a group use a socket. Without a group, root gives it to `docker`, if that exists.
  * @throws NodeError `invalid-argument`
  */
-export async function giveToGroup(path: string, group: string | undefined): Promise<void> {
+export async function grantGroupAccess(path: string, group: string | undefined): Promise<void> {
   try {
     // Node cannot look up a group, which may be in a directory service.
     if (group !== undefined || isRoot())

@@ -1,3 +1,3 @@
-import { runNameStandIn } from "@waggle/host-network";
+import { runFallbackDns } from "@waggle/host-network";
 
-await runNameStandIn(process.argv.slice(2));
+await runFallbackDns(process.argv.slice(2));

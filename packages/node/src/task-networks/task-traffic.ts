@@ -2,7 +2,7 @@ import { isIPv6 } from "node:net";
 import type { Agent, AgentEvent, NetworkUpdate } from "@waggle/swarm-agent";
 import { orTimeout, sleep } from "@waggle/swarm-state/internal";
 import { parseAddress } from "@waggle/transport";
-import { type HostAddress, isOwnDevice } from "../base/addresses.ts";
+import { type HostAddress, isWaggleDevice } from "../base/addresses.ts";
 import type { NodeContext } from "../base/context.ts";
 import type { IdentityStore } from "../base/identity/identity-store.ts";
 import type { Identity } from "../base/identity/identity.ts";
@@ -152,6 +152,6 @@ function whenHostHasIpv6({ platform, ticks }: NodeContext, onFound: () => void):
 
 /** Whether other networks can reach this IPv6 address. Excludes link-local, loopback and overlay addresses. */
 function isReachableIpv6({ interfaceName, address }: HostAddress): boolean {
-  const isInternal = /^lo\d*$/.test(interfaceName) || isOwnDevice(interfaceName);
+  const isInternal = /^lo\d*$/.test(interfaceName) || isWaggleDevice(interfaceName);
   return isIPv6(address) && !/^fe80:/i.test(address) && !isInternal;
 }

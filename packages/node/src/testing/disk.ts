@@ -87,7 +87,7 @@ export class SimulatedDisk {
   async copy(from: string, to: string): Promise<void> {
     this.byHand();
     for (const name of await this.#files.list(from)) {
-      const content = await bytesOf(this.#files, `${from}/${name}`);
+      const content = await readBytes(this.#files, `${from}/${name}`);
       await (await this.#files.open(`${to}/${name}`, "create")).writeDurably(content, 0);
     }
     await this.#files.syncDirectory(to);
@@ -107,7 +107,7 @@ export class SimulatedDisk {
 
 type Files = { readonly [Name in "read" | "replace" | "remove" | "list" | "sync"]: Disk[Name] };
 
-async function bytesOf(files: Vfs, path: string): Promise<Buffer> {
+async function readBytes(files: Vfs, path: string): Promise<Buffer> {
   const file = await files.open(path, "read");
   const content = Buffer.alloc(await file.size());
   await file.read(content, 0);
@@ -117,7 +117,7 @@ async function bytesOf(files: Vfs, path: string): Promise<Buffer> {
 /** A `FaultVfs` has no folders: it lists all paths with a prefix. */
 function filesOn(files: Vfs): Files {
   return {
-    read: async (path) => (await bytesOf(files, path)).toString(),
+    read: async (path) => (await readBytes(files, path)).toString(),
     replace: async (path, text) => {
       const file = await files.open(`${path}.new`, "create");
       await file.writeDurably(Buffer.from(text), 0);

@@ -72,7 +72,7 @@ const FACTS = {
 };
 
 /** What all hosts share. */
-export interface HostParts {
+export interface HostDependencies {
   readonly time: VirtualTime;
   readonly network: SimulatedNetwork;
   /** The time that all hosts have slept. */
@@ -98,7 +98,7 @@ export class SimulatedHost {
   clockAheadMs = 0;
   /** `--resume-tasks` for the next start. */
   resumeTasks: ResumeTasks = "none";
-  readonly #parts: HostParts;
+  readonly #deps: HostDependencies;
   readonly #random: Random;
   #ip: string;
   #starts = 0;
@@ -107,13 +107,13 @@ export class SimulatedHost {
   #node: LaunchedNode<MemoryApi> | undefined;
   #lastNodeId: string | undefined;
 
-  constructor(number: number, parts: HostParts, random: Random) {
-    const { time, isTroubled } = parts;
+  constructor(number: number, deps: HostDependencies, random: Random) {
+    const { time, isTroubled } = deps;
     const setTimer = (delayMs: number, run: () => void) => time.setTimer(delayMs, run);
     this.number = number;
     this.name = `host-${number}`;
     this.#ip = `192.168.${number >> 8}.${number & 255}`;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#random = random;
     this.disk = new SimulatedDisk(random.fork("disk"));
     this.tasks = new SimulatedTasks({
@@ -123,7 +123,7 @@ export class SimulatedHost {
       setTimer,
       isTroubled,
       onProgram: (event) => {
-        parts.onProgram?.(this, event);
+        deps.onProgram?.(this, event);
       },
     });
     this.client = createClient({
@@ -177,7 +177,7 @@ export class SimulatedHost {
 
   /** Starts the node. Never resolves if its process ends meanwhile. */
   async start(): Promise<void> {
-    const { time, network, skippedMs, onApplied } = this.#parts;
+    const { time, network, skippedMs, onApplied } = this.#deps;
     if (this.isStarted) throw new NodeError("invalid-argument", `${this.name} was already started`);
     const monotonic = (): number => time.nowMs + skippedMs();
     const now = (): number => Math.floor(EPOCH_MS + monotonic() + this.clockAheadMs);
@@ -218,8 +218,8 @@ export class SimulatedHost {
 
   /** Kills the node. `power` also loses data that was not synced, ends all tasks, and tells nobody. */
   crash(kind: "process" | "power"): void {
-    this.#parts.time.record(this.name, `crash: ${kind}`);
-    if (kind === "power") this.#parts.network.setSilent(this, true);
+    this.#deps.time.record(this.name, `crash: ${kind}`);
+    if (kind === "power") this.#deps.network.setSilent(this, true);
     this.#end();
     if (kind === "process") return;
     this.#boots += 1;
@@ -231,7 +231,7 @@ export class SimulatedHost {
 
   /** Gives the machine an unused IP address in place of its own, as DHCP may. Nothing responds at the former one. */
   changeAddress(ip: string): void {
-    const { time, network } = this.#parts;
+    const { time, network } = this.#deps;
     time.record(this.name, `new address: ${ip}`);
     network.setSilent(this, true);
     this.#ip = ip;
@@ -245,7 +245,7 @@ export class SimulatedHost {
 
   /** Halts the node for this time, as SIGSTOP does. Its tasks continue. */
   freeze(durationMs: number): void {
-    const { time, network } = this.#parts;
+    const { time, network } = this.#deps;
     const process = this.#process;
     if (process === undefined) return;
     time.record(this.name, `freeze: ${durationMs} ms`);
@@ -275,7 +275,7 @@ export class SimulatedHost {
   }
 
   #platformOf(process: SimulatedProcess): Platform {
-    const { time, network, onWebhook } = this.#parts;
+    const { time, network, onWebhook } = this.#deps;
     this.tables.wireGuardKey = btoa(`${this.name}, boot ${this.#boots}`.padEnd(32));
     const load = { CPU: 0, Load1: 0, MemoryUsedBytes: 0, MemoryTotalBytes: FACTS.memoryBytes };
     return {
@@ -305,7 +305,7 @@ export class SimulatedHost {
       value instanceof Error ? messageOf(value) : value;
     const log: Logger["info"] = (message, fields = {}) => {
       if (!process.isOver)
-        this.#parts.time.record(this.name, `${message} ${JSON.stringify(fields, withErrors)}`);
+        this.#deps.time.record(this.name, `${message} ${JSON.stringify(fields, withErrors)}`);
     };
     return { debug: () => undefined, info: log, warn: log, error: log };
   }

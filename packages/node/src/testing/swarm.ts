@@ -2,7 +2,7 @@ import { createRandom, type Random } from "@waggle/simkit";
 import type { CallWebhook } from "@waggle/swarm-manager";
 import type { ChangeEvent, NodeRole, View } from "@waggle/swarm-state";
 import { NodeError } from "../base/errors.ts";
-import { type HostParts, SimulatedHost } from "./host.ts";
+import { type HostDependencies, SimulatedHost } from "./host.ts";
 import { SimulatedNetwork } from "./network.ts";
 import type { ProgramEvent } from "./programs.ts";
 import { VirtualTime } from "./time.ts";
@@ -39,7 +39,7 @@ export class SimulatedSwarm extends VirtualTime {
   /** In the order of their numbers; at first, the managers come first. */
   readonly hosts: SimulatedHost[] = [];
   readonly #random: Random;
-  readonly #parts: HostParts;
+  readonly #deps: HostDependencies;
   #skippedMs = 0;
 
   constructor({
@@ -53,7 +53,7 @@ export class SimulatedSwarm extends VirtualTime {
     this.#random = createRandom(seed);
     this.network = new SimulatedNetwork(this, this.#random.fork("network"));
     const skippedMs = (): number => this.#skippedMs;
-    this.#parts = {
+    this.#deps = {
       time: this,
       network: this.network,
       skippedMs,
@@ -87,7 +87,7 @@ export class SimulatedSwarm extends VirtualTime {
   /** Adds a host whose node is not started. */
   addHost(): SimulatedHost {
     const number = this.hosts.length + 1;
-    const host = new SimulatedHost(number, this.#parts, this.#random.fork(`host ${number}`));
+    const host = new SimulatedHost(number, this.#deps, this.#random.fork(`host ${number}`));
     this.hosts.push(host);
     return host;
   }

@@ -37,7 +37,7 @@ import { SimulatedVolumes } from "./volumes.ts";
 
 interface Process {
   readonly task: Task;
-  readonly fate: TaskBehavior;
+  readonly behavior: TaskBehavior;
   readonly volumes: readonly MountedVolume[];
   /** `undefined` while it runs. */
   end: { readonly exitCode: number } | "interrupted" | undefined;
@@ -231,14 +231,14 @@ export class SimulatedTasks {
         await work(this.#options.random.range(1, 100), signal);
         this.#maybeFail("start-failed", 0.05);
         await call(() => this.#start(task));
-        const { startMs = 0 } = this.#processes.get(id)?.fate ?? {};
+        const { startMs = 0 } = this.#processes.get(id)?.behavior ?? {};
         if (startMs > 0) await this.#sleep(startMs, signal);
       },
       wait: async ({ signal, onVolumes }) => {
         onVolumes?.(keptVolumesOf(task));
         const process = this.#processes.get(id);
         if (process === undefined) throw new ExecutorError("exit-unknown", "the task is not known");
-        const end = await endOf(process, signal);
+        const end = await waitForExit(process, signal);
         if (end !== "interrupted") return end;
         throw new ExecutorError("interrupted", "the machine was restarted", {
           reason: "interrupted",
@@ -249,7 +249,7 @@ export class SimulatedTasks {
         if (process?.end !== undefined || process === undefined) return;
         await networks?.leave({ ...task, stopCause }, { signal });
         const { stopGracePeriodMs } = task.spec.container;
-        const { stopMs } = process.fate;
+        const { stopMs } = process.behavior;
         await work(Math.min(stopMs, stopGracePeriodMs), signal);
         this.#finish(process, stopMs > stopGracePeriodMs ? killed : { exitCode: 0 });
       },
@@ -298,14 +298,14 @@ export class SimulatedTasks {
 
   #start(task: Task): void {
     const { random, isTroubled, setTimer, onProgram } = this.#options;
-    const fate = randomTaskBehavior(task, random, isTroubled());
+    const behavior = randomTaskBehavior(task, random, isTroubled());
     const volumes = volumesOf(task);
-    const process: Process = { task, fate, volumes, end: undefined, waiting: new Set() };
+    const process: Process = { task, behavior, volumes, end: undefined, waiting: new Set() };
     this.#processes.set(task.id, process);
     onProgram({ type: "start", task, volumes });
-    if (fate.endsAfterMs === Infinity) return;
-    setTimer(fate.endsAfterMs, () => {
-      if (fate.isBroken || isTroubled()) this.#finish(process, { exitCode: fate.exitCode });
+    if (behavior.endsAfterMs === Infinity) return;
+    setTimer(behavior.endsAfterMs, () => {
+      if (behavior.isBroken || isTroubled()) this.#finish(process, { exitCode: behavior.exitCode });
       else if (isJob(task)) this.#finish(process, { exitCode: 0 });
     });
   }
@@ -371,17 +371,17 @@ function isJob({ jobIteration }: Task): boolean {
   return jobIteration !== undefined;
 }
 
-function endOf(process: Process, signal: AbortSignal): Promise<NonNullable<Process["end"]>> {
+function waitForExit(process: Process, signal: AbortSignal): Promise<NonNullable<Process["end"]>> {
   return new Promise((resolve, reject) => {
-    const look = (): void => {
+    const check = (): void => {
       if (process.end === undefined) return;
-      process.waiting.delete(look);
+      process.waiting.delete(check);
       resolve(process.end);
     };
-    process.waiting.add(look);
-    look();
+    process.waiting.add(check);
+    check();
     onAbort(signal, () => {
-      process.waiting.delete(look);
+      process.waiting.delete(check);
       reject(new ExecutorError("temporary", "the step was cancelled"));
     });
   });

@@ -56,8 +56,8 @@ export class VirtualTime {
    */
   async settle<T>(promise: Promise<T>): Promise<T> {
     let isSettled = false;
-    const note = (): void => void (isSettled = true);
-    promise.then(note, note);
+    const markSettled = (): void => void (isSettled = true);
+    promise.then(markSettled, markSettled);
     if (await this.#until(SETTLE_MS, () => isSettled)) return promise;
     throw new NodeError("timeout", "the promise did not settle in 10 minutes of virtual time");
   }

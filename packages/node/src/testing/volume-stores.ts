@@ -32,7 +32,7 @@ const STEP_MS = 100;
 const DAMAGED_BYTE = "?";
 
 /** The end of the changes that a node sends. */
-interface Sent {
+interface ChangesTrailer {
   readonly files: Files;
   readonly base: string;
   readonly pauseMs: number;
@@ -257,7 +257,11 @@ export class SimulatedStores {
         throw new TaskAccessError("failed", `the point ${pointId} is damaged: ${DAMAGE}`, {
           reason: "damaged",
         });
-      const sent: Sent = { files: { [name]: file }, base: String(++this.#count), pauseMs: 0 };
+      const sent: ChangesTrailer = {
+        files: { [name]: file },
+        base: String(++this.#count),
+        pauseMs: 0,
+      };
       yield Buffer.from(JSON.stringify(sent));
     } finally {
       this.#reads.delete(request);
@@ -309,7 +313,7 @@ export class SimulatedStores {
     }
     const base = String(++this.#count);
     this.#sent.set(storeId, { files, base });
-    const end: Sent = { files, base, pauseMs, isPartial: sent?.base === request.base };
+    const end: ChangesTrailer = { files, base, pauseMs, isPartial: sent?.base === request.base };
     yield Buffer.from(JSON.stringify(end));
   }
 
@@ -349,7 +353,7 @@ export class SimulatedStores {
     const { storeId, known = [], restored = [], nowMs = this.#now() } = request;
     const startMs = this.#now();
     const text = await this.#readAll(host, storeId, changes, progress);
-    const sent = JSON.parse(text) as Sent;
+    const sent = JSON.parse(text) as ChangesTrailer;
     const { files, pauseMs } = sent;
     const own = volumesIn(this.copies.get(storeId)?.files).filter(
       ({ name }) => !restored.includes(name),
@@ -364,7 +368,11 @@ export class SimulatedStores {
     return { ageMs: 2 * STEP_MS, pauseMs, bytes: bytesOf(files), volumes: volumesIn(files) };
   }
 
-  #commit(request: CopyRequest, { files, base, isPartial }: Sent, atMs: number): StoredFiles {
+  #commit(
+    request: CopyRequest,
+    { files, base, isPartial }: ChangesTrailer,
+    atMs: number,
+  ): StoredFiles {
     const { storeId, keepMs, name, origin, moment, names, isTemporary } = request;
     const last = this.copies.get(storeId);
     const copy: StoredFiles = {

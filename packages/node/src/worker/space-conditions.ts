@@ -10,18 +10,18 @@ import {
 
 const ADVICE = "`swarm-node df` shows what uses the disk space, and how to free it";
 
-interface Trouble {
+interface DiskProblem {
   readonly level: "low" | "full" | "silent" | "read-only";
   /** The message. It contains no measurements, because each change of text is a write to the replicated state. */
   readonly text: string;
 }
 
-const SILENT: Trouble = {
+const SILENT: DiskProblem = {
   level: "silent",
   text: "does not answer: check its device or its server",
 };
 
-const READ_ONLY: Trouble = {
+const READ_ONLY: DiskProblem = {
   level: "read-only",
   text: "is read-only: look for errors with `dmesg`, repair it, and mount it for writing. If tasks only read it, add `:ro` to their mounts",
 };
@@ -29,7 +29,7 @@ const READ_ONLY: Trouble = {
 /** Converts disk measurements into conditions, with hysteresis to prevent flapping. */
 export class SpaceConditions {
   readonly #percent: number;
-  readonly #disks = new Map<string, { trouble: Trouble | undefined; missed: number }>();
+  readonly #disks = new Map<string, { trouble: DiskProblem | undefined; missed: number }>();
 
   /** @param percent The free share of a disk below which it is nearly full. */
   constructor(percent: number) {
@@ -48,7 +48,7 @@ export class SpaceConditions {
       const diskSpace = spaceByMount.get(name);
       if (readOnly.has(name)) this.#disks.set(name, { trouble: READ_ONLY, missed: 0 });
       else if (diskSpace !== undefined)
-        this.#disks.set(name, { trouble: this.#judge(diskSpace, trouble), missed: 0 });
+        this.#disks.set(name, { trouble: this.#classify(diskSpace, trouble), missed: 0 });
       else if (missed < SPACE_CHECKS_MISSED_MAX)
         this.#disks.set(name, { trouble, missed: missed + 1 });
       else if (spaceByMount.has(name)) this.#disks.set(name, { trouble: SILENT, missed: 0 });
@@ -59,7 +59,7 @@ export class SpaceConditions {
     );
   }
 
-  #judge(diskSpace: DiskSpace, before: Trouble | undefined): Trouble | undefined {
+  #classify(diskSpace: DiskSpace, before: DiskProblem | undefined): DiskProblem | undefined {
     const share = this.#percent / 100;
     const wantedBytes = share * Math.min(diskSpace.totalBytes, SPACE_COUNTED_BYTES_MAX);
     const lacksBytes = (times: number): boolean => diskSpace.freeBytes < times * wantedBytes;
@@ -67,7 +67,7 @@ export class SpaceConditions {
       diskSpace.freeInodes < times * share * diskSpace.totalInodes;
     const full = before?.level === "full" ? SPACE_FULL_UNTIL : SPACE_FULL_BELOW;
     const low = before?.level === "low" || before?.level === "full" ? SPACE_LOW_UNTIL : 1;
-    const trouble = (level: Trouble["level"], text: string): Trouble => ({
+    const trouble = (level: DiskProblem["level"], text: string): DiskProblem => ({
       level,
       text: `${text}. ${ADVICE}`,
     });
@@ -90,7 +90,7 @@ export class SpaceConditions {
 }
 
 /** Builds a disk's condition. Its subject includes the level, so that a full disk triggers another alert after the warning. */
-function conditionOf(mountPoint: string, { level, text }: Trouble): NodeCondition {
+function conditionOf(mountPoint: string, { level, text }: DiskProblem): NodeCondition {
   return {
     kind: "space",
     subject: `${level}:${mountPoint}`,

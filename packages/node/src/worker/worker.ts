@@ -23,7 +23,7 @@ import type { GossipNetwork } from "../peer/gossip/gossip-network.ts";
 import { dialMoved } from "../peer/network/dial.ts";
 import type { NodeNetwork } from "../peer/network/node-network.ts";
 import { PROTOCOLS } from "../peer/network/protocols.ts";
-import { endRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
+import { stopLeftoverRelay, type RunningRelay } from "../task-networks/relay/start-node-relay.ts";
 import type { NodeContext } from "../base/context.ts";
 import { agentClock } from "../base/ticks.ts";
 import type { ExecutorOptions } from "../base/platform.ts";
@@ -157,7 +157,7 @@ export async function stopLockedTasks(context: NodeContext, node: NodeName): Pro
     await agent.start();
     await agent.stop({ tasks: "stop" });
   } finally {
-    await endRelay(context.platform.disk, context.dataDirectory);
+    await stopLeftoverRelay(context.platform.disk, context.dataDirectory);
     await networks.close({ keep: false });
   }
   await context.platform.executors.removeContainers(context, node.nodeId);

@@ -2,7 +2,7 @@ import { createSwarmSecret } from "@waggle/swarm-identity";
 import { expect, test } from "vitest";
 import type { Identity } from "../../src/base/identity/identity.ts";
 import { nodeKeyOf } from "../../src/peer/network/shared-keys.ts";
-import { addressesAtStart, movedTo } from "../../src/membership/resume-swarm.ts";
+import { resolveStartAddresses, applyListenAddress } from "../../src/membership/resume-swarm.ts";
 import { createFakeHost } from "../support/fake-host.ts";
 
 const swarmSecret = createSwarmSecret();
@@ -22,15 +22,15 @@ function managerAt(address: string, advertiseAddress = address): Identity {
 test("a manager changes its address only if the machine does not have the old one", () => {
   const host = createFakeHost();
   const here = managerAt("10.0.0.1:2377");
-  expect(movedTo(undefined, here, host)).toBe(here);
-  expect(movedTo("10.0.0.1:0", here, host)).toBe(here);
-  expect(() => movedTo("192.168.0.1:2377", here, host)).toThrow(/would not find it/);
-  expect(movedTo("10.0.0.1:2377", managerAt("10.7.7.7:2377"), host)).toEqual(here);
+  expect(applyListenAddress(undefined, here, host)).toBe(here);
+  expect(applyListenAddress("10.0.0.1:0", here, host)).toBe(here);
+  expect(() => applyListenAddress("192.168.0.1:2377", here, host)).toThrow(/would not find it/);
+  expect(applyListenAddress("10.0.0.1:2377", managerAt("10.7.7.7:2377"), host)).toEqual(here);
 });
 
 test("the advertised address stays if it is not the listen address", () => {
   const behindRouter = managerAt("10.0.0.1:2377", "203.0.113.9:2377");
-  expect(movedTo("192.168.0.1:2377", behindRouter, createFakeHost())).toEqual({
+  expect(applyListenAddress("192.168.0.1:2377", behindRouter, createFakeHost())).toEqual({
     ...behindRouter,
     listenAddress: "192.168.0.1:2377",
   });
@@ -40,7 +40,7 @@ test("with an advertised address, a manager moves although the machine still has
   const host = createFakeHost();
   const here = managerAt("10.0.0.1:2377");
   const start = (listenAddress: string | undefined, advertiseAddress: string | undefined) =>
-    addressesAtStart({ listenAddress, advertiseAddress }, here, host);
+    resolveStartAddresses({ listenAddress, advertiseAddress }, here, host);
   expect(await start(undefined, undefined)).toBe(here);
   expect(await start(undefined, "10.0.0.1:2377")).toBe(here);
   expect(await start("192.168.0.1:0", "192.168.0.1")).toEqual(managerAt("192.168.0.1:2377"));
@@ -51,11 +51,11 @@ test("with an advertised address, a manager moves although the machine still has
   // The machine got another address, so the old one cannot be used for listening.
   const gone = managerAt("10.7.7.7:2377");
   const options = { listenAddress: undefined, advertiseAddress: "10.0.0.1" };
-  expect(await addressesAtStart(options, gone, host)).toEqual(here);
+  expect(await resolveStartAddresses(options, gone, host)).toEqual(here);
 });
 
 test("a node whose interface is down at its start does not move to all addresses", async () => {
   const late = managerAt("10.7.7.7:2377");
   const options = { listenAddress: undefined, advertiseAddress: "10.7.7.7" };
-  expect(await addressesAtStart(options, late, createFakeHost())).toBe(late);
+  expect(await resolveStartAddresses(options, late, createFakeHost())).toBe(late);
 });

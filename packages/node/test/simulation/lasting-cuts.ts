@@ -21,10 +21,10 @@ export function chooseCuts(
   random: Random,
 ): Cuts {
   const [managers, workers] = [hosts.slice(0, managerCount), hosts.slice(managerCount)];
-  const way = random.pick(["in", "out", "both"] as const);
+  const direction = random.pick(["in", "out", "both"] as const);
   const cut = (host: SimulatedHost, others: readonly SimulatedHost[]): Cuts["links"] => [
-    ...(way === "in" ? [] : others.map((other) => [host, other] as const)),
-    ...(way === "out" ? [] : others.map((other) => [other, host] as const)),
+    ...(direction === "in" ? [] : others.map((other) => [host, other] as const)),
+    ...(direction === "out" ? [] : others.map((other) => [other, host] as const)),
   ];
   const worker = random.pick(workers);
   const manager = random.pick([leader!, ...managers]);
@@ -45,7 +45,7 @@ export function chooseCuts(
   const cuts = random.pick<Cuts>(
     managerCount === 1 ? ofWorkers : [...ofWorkers, ...ofManagers, ...ofManagers],
   );
-  return { ...cuts, kind: `cut of a ${cuts.kind} (${way})` };
+  return { ...cuts, kind: `cut of a ${cuts.kind} (${direction})` };
 }
 
 /** Lost nodes get no new tasks, and lose their old ones. All others keep theirs, whatever gossip says. Expects one task for each host. */

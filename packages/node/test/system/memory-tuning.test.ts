@@ -54,7 +54,7 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
     },
     (call) => (collect = call),
   );
-  const isRoomyAfter = (checks: number, cpuShare: number): boolean => {
+  const isRelaxedAfter = (checks: number, cpuShare: number): boolean => {
     for (let check = 0; check < checks; check++) {
       usage.user += HEAP_CHECK_MS * 1_000 * cpuShare;
       vi.advanceTimersByTime(HEAP_CHECK_MS);
@@ -62,14 +62,14 @@ test("the heap is roomy while the node is busy or has a large state, and tight a
     }
     return flags.includes("--no-optimize-for-size");
   };
-  expect(isRoomyAfter(100, 0.05)).toBe(false);
-  expect(isRoomyAfter(1, 0.9)).toBe(true);
-  expect(isRoomyAfter(100, 0.9)).toBe(true);
-  expect(isRoomyAfter(3, 0)).toBe(true);
-  expect(isRoomyAfter(10, 0)).toBe(false);
+  expect(isRelaxedAfter(100, 0.05)).toBe(false);
+  expect(isRelaxedAfter(1, 0.9)).toBe(true);
+  expect(isRelaxedAfter(100, 0.9)).toBe(true);
+  expect(isRelaxedAfter(3, 0)).toBe(true);
+  expect(isRelaxedAfter(10, 0)).toBe(false);
   expect(vi.getTimerCount()).toBe(0);
   heap.used_heap_size = HEAP_LARGE_BYTES + 1;
-  expect(isRoomyAfter(1, 0.01)).toBe(true);
+  expect(isRelaxedAfter(1, 0.01)).toBe(true);
 });
 
 /** Node 20 runs these tests only after a build, and cannot load the source. */

@@ -11,7 +11,7 @@ const WIRE_FIXED32 = 5;
 const VARINT_BYTES_MAX = 10;
 /** The first nine bytes of a varint hold 63 bits, so the tenth holds one. */
 const TENTH_BYTE_MAX = 1;
-const PAYLOAD = 0x80;
+const CONTINUATION_BIT = 0x80;
 const LARGE_SHIFT = 28;
 const FIELD_NUMBER_MAX = 2 ** 29 - 1;
 
@@ -39,7 +39,7 @@ export class WireReader {
     let at = this.at;
     let byte = bytes[at++];
     if (byte === undefined) throw truncated(this.bytes);
-    if (byte < PAYLOAD) {
+    if (byte < CONTINUATION_BIT) {
       this.at = at;
       return byte;
     }
@@ -48,7 +48,7 @@ export class WireReader {
       byte = bytes[at++];
       if (byte === undefined) throw truncated(this.bytes);
       value |= (byte & 0x7f) << shift;
-      if (byte < PAYLOAD) {
+      if (byte < CONTINUATION_BIT) {
         this.at = at;
         return value;
       }
@@ -61,11 +61,11 @@ export class WireReader {
     let at = start;
     let value = low;
     let scale = 2 ** LARGE_SHIFT;
-    for (; at < this.at + VARINT_BYTES_MAX; scale *= PAYLOAD) {
+    for (; at < this.at + VARINT_BYTES_MAX; scale *= CONTINUATION_BIT) {
       const byte = bytes[at++];
       if (byte === undefined) throw truncated(this.bytes);
       value += (byte & 0x7f) * scale;
-      if (byte >= PAYLOAD) continue;
+      if (byte >= CONTINUATION_BIT) continue;
       if (at === this.at + VARINT_BYTES_MAX && byte > TENTH_BYTE_MAX) break;
       this.at = at;
       return value;
@@ -75,7 +75,7 @@ export class WireReader {
 
   uint(): number {
     const first = this.bytes[this.at];
-    if (first !== undefined && first < PAYLOAD) {
+    if (first !== undefined && first < CONTINUATION_BIT) {
       this.at += 1;
       return first;
     }

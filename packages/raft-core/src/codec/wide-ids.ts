@@ -3,7 +3,7 @@ import { CodecError } from "./errors.ts";
 import type { WireReader } from "./reader.ts";
 import { varintSize, writeUint } from "./write.ts";
 
-const PAYLOAD = 0x80n;
+const CONTINUATION_BIT = 0x80n;
 
 /**
  * Maps node ids to 64-bit ids on the wire, such as etcd's; ids in the core are safe integers. Both functions must be
@@ -66,7 +66,7 @@ function checkedWire(wire: unknown): bigint {
 export function idSize(id: number | bigint): number {
   if (typeof id === "number") return varintSize(id);
   let size = 1;
-  for (let rest = id; rest >= PAYLOAD; rest /= PAYLOAD) size += 1;
+  for (let rest = id; rest >= CONTINUATION_BIT; rest /= CONTINUATION_BIT) size += 1;
   return size;
 }
 
@@ -81,7 +81,8 @@ export function writeId(
   target[offset] = tag;
   let at = offset + 1;
   let rest = id;
-  for (; rest >= PAYLOAD; rest /= PAYLOAD) target[at++] = Number((rest % PAYLOAD) | PAYLOAD);
+  for (; rest >= CONTINUATION_BIT; rest /= CONTINUATION_BIT)
+    target[at++] = Number((rest % CONTINUATION_BIT) | CONTINUATION_BIT);
   target[at++] = Number(rest);
   return at;
 }
@@ -103,6 +104,6 @@ export function readWide(reader: WireReader): bigint {
   reader.varint();
   let value = 0n;
   for (let at = reader.at - 1; at >= start; at -= 1)
-    value = value * PAYLOAD + BigInt((reader.bytes[at] ?? 0) & 0x7f);
+    value = value * CONTINUATION_BIT + BigInt((reader.bytes[at] ?? 0) & 0x7f);
   return value;
 }

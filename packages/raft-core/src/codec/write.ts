@@ -1,6 +1,6 @@
 /** The largest number that bitwise operators handle as it is: 31 bits. */
 const INT32_MAX = 0x7fff_ffff;
-const BITS_MAX_BYTES = 5;
+const LARGE_VARINT_BYTES_MIN = 5;
 const CONTINUATION_BIT = 0x80;
 /** Up to this length, copying in a loop is faster than calling `set`. */
 const LOOP_BYTES_MAX = 24;
@@ -23,7 +23,7 @@ export function varintSize(value: number): number {
 }
 
 function largeVarintSize(value: number): number {
-  let size = BITS_MAX_BYTES;
+  let size = LARGE_VARINT_BYTES_MIN;
   for (let rest = Math.floor(value / 2 ** 35); rest > 0; rest = Math.floor(rest / CONTINUATION_BIT))
     size += 1;
   return size;

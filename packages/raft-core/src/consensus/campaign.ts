@@ -42,7 +42,7 @@ export function campaign(state: CoreState, kind: CampaignKind): void {
   const term = (kind === "pre" ? state.term + 1 : state.term) as Term;
   for (const id of votersOf(state.configuration)) {
     if (id === state.id) voteForSelf(state, term, kind);
-    else askVote(state, id, { term, kind });
+    else requestVote(state, id, { term, kind });
   }
 }
 
@@ -51,7 +51,7 @@ function voteForSelf(state: CoreState, term: Term, kind: CampaignKind): void {
   send(state, { from: state.id, to: state.id, term, type, reject: false });
 }
 
-function askVote(
+function requestVote(
   state: CoreState,
   to: NodeId,
   { term, kind }: { readonly term: Term; readonly kind: CampaignKind },

@@ -12,7 +12,7 @@ import { answerVote, ignoreForLease, refuseEarlierPreVote } from "./vote.ts";
 export function stepMessage(state: CoreState, message: Message): void {
   const termless =
     message.type === "propose" || message.type === "read-index" || message.term === 0;
-  if (!termless && message.term > state.term && !passLaterTerm(state, message)) return;
+  if (!termless && message.term > state.term && !handleLaterTerm(state, message)) return;
   if (!termless && message.term < state.term) {
     answerEarlierTerm(state, message);
     return;
@@ -37,7 +37,7 @@ function stepRole(state: CoreState, message: Message): void {
 }
 
 /** Handles a message of a later term. False when the message must be dropped. */
-function passLaterTerm(state: CoreState, message: Message): boolean {
+function handleLaterTerm(state: CoreState, message: Message): boolean {
   switch (message.type) {
     case "vote":
     case "pre-vote":

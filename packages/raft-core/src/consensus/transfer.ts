@@ -64,8 +64,8 @@ export function bestTransferee({ configuration, progress, id }: CoreState): Node
 
 function isBetter(one: Progress, other: Progress): boolean {
   if (one.recentlyActive !== other.recentlyActive) return one.recentlyActive;
-  const flows = one.state === "replicate";
-  return flows === (other.state === "replicate") ? one.match > other.match : flows;
+  const isReplicating = one.state === "replicate";
+  return isReplicating === (other.state === "replicate") ? one.match > other.match : isReplicating;
 }
 
 /** Asks the transferee to campaign once it has acknowledged the whole log. */

@@ -57,7 +57,7 @@ export function refuseEarlierPreVote(state: CoreState, message: VoteMessage): vo
 export function ignoreForLease(state: CoreState, message: VoteMessage): void {
   const { trace, electionTicks } = state.options;
   const remainingTicks = electionTicks - state.electionElapsed;
-  trace?.({ ...described(state, message), type: "vote-ignored", remainingTicks });
+  trace?.({ ...voteTraceFields(state, message), type: "vote-ignored", remainingTicks });
 }
 
 function traceAnswer(
@@ -67,11 +67,11 @@ function traceAnswer(
 ): void {
   const { trace } = state.options;
   const granted = refusal === undefined;
-  trace?.({ ...described(state, message), type: "vote-answered", granted, refusal });
+  trace?.({ ...voteTraceFields(state, message), type: "vote-answered", granted, refusal });
 }
 
 /** The vote request and this node's state, for a trace. */
-function described(
+function voteTraceFields(
   state: CoreState,
   { from, type, index, logTerm }: VoteMessage,
 ): Omit<Extract<RaftTrace, { readonly type: "vote-answered" }>, "type" | "granted" | "refusal"> {

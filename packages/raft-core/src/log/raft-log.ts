@@ -69,7 +69,7 @@ export class RaftLog {
   #snapshot: SnapshotMetadata | undefined;
   readonly unstable: Unstable;
   /** The last page read, until the log changes. Peers at the same position get the same page. */
-  #taken:
+  #cachedPage:
     | { readonly from: LogIndex; readonly bytesMax: number; readonly page: EntryPage }
     | undefined;
 
@@ -129,11 +129,11 @@ export class RaftLog {
   /** Entries from `from` on: up to `bytesMax`, but at least one. Undefined when `from` is compacted. */
   entriesFrom(from: LogIndex, bytesMax: number): EntryPage | undefined {
     if (from <= this.#anchor.index) return undefined;
-    if (this.#taken?.from !== from || this.#taken.bytesMax !== bytesMax) {
+    if (this.#cachedPage?.from !== from || this.#cachedPage.bytesMax !== bytesMax) {
       const page = this.#page(from, this.lastIndex, { sizeOf: entryBytes, bytesMax });
-      this.#taken = { from, bytesMax, page };
+      this.#cachedPage = { from, bytesMax, page };
     }
-    return this.#taken.page;
+    return this.#cachedPage.page;
   }
 
   #page(from: LogIndex, to: LogIndex, { sizeOf, bytesMax }: SizeLimit): EntryPage {
@@ -208,7 +208,7 @@ export class RaftLog {
     if (first === undefined) return;
     assert(first.index > this.#committed, "append would replace a committed entry");
     assert(first.index <= this.lastIndex + 1, "append would leave a gap");
-    this.#taken = undefined;
+    this.#cachedPage = undefined;
     this.#traceOverwrite(first.index);
     if (first.index <= this.lastIndex) this.#entries.length = first.index - this.#base - 1;
     for (const entry of entries) this.#entries.push(entry);
@@ -313,7 +313,7 @@ export class RaftLog {
     this.#anchor = { index: metadata.index, term: metadata.term };
     this.#base = metadata.index;
     this.#entries = [];
-    this.#taken = undefined;
+    this.#cachedPage = undefined;
     this.#committed = metadata.index;
     this.unstable.restore(snapshot);
   }
@@ -335,7 +335,7 @@ export class RaftLog {
     this.#anchor = { index: through, term };
     // The snapshot covers these entries. They need not be written, reported as durable, or kept in memory.
     this.unstable.durable(through);
-    this.#taken = undefined;
+    this.#cachedPage = undefined;
     // Copy the array only when at least half of it is compacted, so that a copy never moves more entries than it frees.
     const dead = through - this.#base;
     if (dead * 2 < this.#entries.length) return;

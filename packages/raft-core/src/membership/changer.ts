@@ -58,13 +58,13 @@ export function applySimpleChange(
 ): Configuration {
   if (isJoint(configuration)) throw stillJoint();
   const next = applyAll({ ...configuration, outgoing: new Set<NodeId>() }, changes);
-  if (differing(next.incoming, configuration.incoming) > 1)
+  if (symmetricDifferenceSize(next.incoming, configuration.incoming) > 1)
     throw refused("several-voters", "more than one voter changes without a joint configuration");
   return checked({ ...next, autoLeave: false });
 }
 
 /** Number of ids that are in only one of the sets. */
-function differing(a: ReadonlySet<NodeId>, b: ReadonlySet<NodeId>): number {
+function symmetricDifferenceSize(a: ReadonlySet<NodeId>, b: ReadonlySet<NodeId>): number {
   let count = 0;
   for (const id of a) if (!b.has(id)) count += 1;
   for (const id of b) if (!a.has(id)) count += 1;

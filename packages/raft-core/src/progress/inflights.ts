@@ -2,7 +2,7 @@ import type { LogIndex } from "../ids.ts";
 import { assert } from "../internal/assert.ts";
 import type { InflightLimits } from "../raft.ts";
 
-const SLOTS_AT_FIRST = 4;
+const INITIAL_SLOTS = 4;
 
 /**
  * The window of appends to one peer that are sent but not acknowledged. A ring buffer that grows on demand, because
@@ -98,13 +98,13 @@ export class Inflights {
   /** Doubles the ring and moves its oldest append to slot 0. */
   #grow(): void {
     const { length } = this.#lasts;
-    const free = Array.from({ length: Math.max(length, SLOTS_AT_FIRST) }, () => 0);
-    const turned = <T>(ring: readonly T[]): T[] => [
+    const free = Array.from({ length: Math.max(length, INITIAL_SLOTS) }, () => 0);
+    const rotate = <T>(ring: readonly T[]): T[] => [
       ...ring.slice(this.#first),
       ...ring.slice(0, this.#first),
     ];
-    this.#lasts = [...turned(this.#lasts), ...(free as LogIndex[])];
-    this.#sizes = [...turned(this.#sizes), ...free];
+    this.#lasts = [...rotate(this.#lasts), ...(free as LogIndex[])];
+    this.#sizes = [...rotate(this.#sizes), ...free];
     this.#first = 0;
   }
 }

@@ -26,11 +26,11 @@ export class Nemesis {
     const few = Math.max(1, Math.ceil(ids.length / 2) - 1);
     const cut = 1 + random.integer(leader === undefined ? ids.length - 1 : few);
     let [from, to] = [others.slice(0, cut).map(String), others.slice(cut).map(String)];
-    const way = random.chance(oneWay) ? "one-way" : "two-way";
-    if (way === "one-way" && random.chance(0.5)) [from, to] = [to, from];
-    trace?.(NOBODY, `partition ${from.join()} | ${to.join()} ${way}`);
-    count(coverage, `partition: ${way}`);
-    this.#group.network.partition(from, to, way);
+    const direction = random.chance(oneWay) ? "one-way" : "two-way";
+    if (direction === "one-way" && random.chance(0.5)) [from, to] = [to, from];
+    trace?.(NOBODY, `partition ${from.join()} | ${to.join()} ${direction}`);
+    count(coverage, `partition: ${direction}`);
+    this.#group.network.partition(from, to, direction);
     this.#world.schedule(random.range(0.2, 1.8) * healMs, () => {
       trace?.(NOBODY, "partition ends");
       this.#group.network.heal();

@@ -112,11 +112,11 @@ export class Workload {
     const { members } = this.#group;
     const current = membersIn(now);
     const fresh = nodeId(members.size + 1);
-    const room = members.size < profile.size + SPARE_MEMBERS;
+    const hasCapacity = members.size < profile.size + SPARE_MEMBERS;
     const outside = [...members.keys()].filter((id) => !current.has(id));
     const joins = current.size < 8 && random.chance(current.size <= profile.size ? 0.6 : 0.3);
     const isTaken = (node: NodeId): boolean => taken.some((change) => change.node === node);
-    if (joins && room && !isTaken(fresh) && random.chance(0.7))
+    if (joins && hasCapacity && !isTaken(fresh) && random.chance(0.7))
       return { type: random.chance(0.5) ? "add-voter" : "add-learner", node: fresh };
     if (joins && outside.length > 0) {
       // Also one that was a member before, and comes back with its old log.

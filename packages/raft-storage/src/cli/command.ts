@@ -2,7 +2,7 @@ import type { KeyProvider } from "../file/keys/provider.ts";
 import type { Vfs } from "../file/vfs/vfs.ts";
 
 /** Input, output and file system of the program. */
-export interface RaftLogPorts {
+export interface RaftLogDependencies {
   readonly vfs: Vfs;
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;

@@ -1,28 +1,28 @@
 import { basename } from "node:path";
 import { recover } from "../file/recovery.ts";
 import { isEntry, type Item } from "../file/segment/items.ts";
-import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
+import type { RaftLogArguments, RaftLogDependencies } from "./command.ts";
 import { openLogLocation } from "./key-file.ts";
 
 const SHOWN_BYTES = 16;
 
 /** Prints every record. @throws RaftStoreError `corrupt`, after printing all intact records. */
-export async function dump(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
-  const { from, to, json } = given;
+export async function dump(args: RaftLogArguments, deps: RaftLogDependencies): Promise<number> {
+  const { from, to, json } = args;
   const isRange = from > 0 || to < Number.MAX_SAFE_INTEGER;
-  const { torn } = await recover(await openLogLocation(given, ports), (walked) => {
+  const { torn } = await recover(await openLogLocation(args, deps), (walked) => {
     const file = walked.segment.name;
     for (const item of walked.items) {
       if (isRange && !(isEntry(item) && inRange(item.index, from, to))) continue;
-      ports.out(
+      deps.out(
         json
-          ? JSON.stringify({ file, offset: walked.offset, ...plain(item) })
-          : `${file} ${walked.offset}  ${inWords(item)}`,
+          ? JSON.stringify({ file, offset: walked.offset, ...toJson(item) })
+          : `${file} ${walked.offset}  ${formatItem(item)}`,
       );
     }
   });
   if (torn !== undefined) {
-    ports.err(`${basename(torn.file)} ${torn.offset}  incomplete write; the next open removes it`);
+    deps.err(`${basename(torn.file)} ${torn.offset}  incomplete write; the next open removes it`);
   }
   return 0;
 }
@@ -31,7 +31,7 @@ function inRange(index: number, from: number, to: number): boolean {
   return index >= from && index <= to;
 }
 
-function inWords(item: Item): string {
+function formatItem(item: Item): string {
   switch (item.kind) {
     case "mark":
       return "mark: everything before is synced";
@@ -54,7 +54,7 @@ function inWords(item: Item): string {
   }
 }
 
-function plain(item: Item): object {
+function toJson(item: Item): object {
   switch (item.kind) {
     case "mark":
       return { type: "mark" };

@@ -3,7 +3,7 @@ import { readFully, type Vfs } from "../file/vfs/vfs.ts";
 import { KeyRing } from "../file/keys/key-ring.ts";
 import { createKeyProvider, type KeyProvider } from "../file/keys/provider.ts";
 import { KEY_FILE_BYTES_MAX } from "../limits.ts";
-import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
+import { type RaftLogArguments, type RaftLogDependencies, UsageError } from "./command.ts";
 
 /** Reads keys from a file with lines "ID BASE64". The last one is the current key. @throws UsageError */
 export async function readKeyFile(vfs: Vfs, path: string): Promise<KeyProvider> {
@@ -32,7 +32,7 @@ export async function readKeyFile(vfs: Vfs, path: string): Promise<KeyProvider> 
 /** Returns the directory, with its keys if they are given. @throws RaftStoreError `wrong-key`. */
 export async function openLogLocation(
   { directory, provider }: RaftLogArguments,
-  { vfs }: RaftLogPorts,
+  { vfs }: RaftLogDependencies,
 ): Promise<LogLocation> {
   const keys = provider && (await KeyRing.load({ vfs, directory, provider }));
   return { vfs, directory, keys };

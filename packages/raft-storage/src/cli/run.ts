@@ -1,7 +1,7 @@
 import { systemCode } from "../file/vfs/vfs.ts";
 import { parseArgs } from "node:util";
 import { isRaftStoreError, type RaftStoreErrorCode } from "../errors.ts";
-import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
+import { type RaftLogArguments, type RaftLogDependencies, UsageError } from "./command.ts";
 import { dump } from "./dump.ts";
 import { readKeyFile } from "./key-file.ts";
 import { HELP } from "./help.ts";
@@ -17,32 +17,32 @@ const FAILED = 4;
 /** Runs `raft-log` with its arguments. Resolves to the exit status. */
 export async function runRaftLog(
   argumentTexts: readonly string[],
-  ports: RaftLogPorts,
+  deps: RaftLogDependencies,
 ): Promise<number> {
   try {
     const parsed = parse(argumentTexts);
     if (parsed === undefined) {
-      ports.out(HELP);
+      deps.out(HELP);
       return 0;
     }
     const { command, keyFile, ...rest } = parsed;
-    await ports.vfs.list(rest.directory);
-    const provider = keyFile === undefined ? undefined : await readKeyFile(ports.vfs, keyFile);
-    return await COMMANDS[command]({ ...rest, provider }, ports);
+    await deps.vfs.list(rest.directory);
+    const provider = keyFile === undefined ? undefined : await readKeyFile(deps.vfs, keyFile);
+    return await COMMANDS[command]({ ...rest, provider }, deps);
   } catch (error) {
-    ports.err(`raft-log: ${error instanceof Error ? error.message : String(error)}`);
+    deps.err(`raft-log: ${error instanceof Error ? error.message : String(error)}`);
     if (error instanceof UsageError) {
-      ports.err("Try 'raft-log --help'.");
+      deps.err("Try 'raft-log --help'.");
       return USAGE;
     }
     if (systemCode(error) === "ENOENT") {
-      ports.err(
+      deps.err(
         "Check the directory. If a store is using it, it may have deleted a file meanwhile: try again.",
       );
     }
     if (!isRaftStoreError(error)) return FAILED;
     const advice = ADVICE[error.code];
-    if (advice !== undefined) ports.err(advice);
+    if (advice !== undefined) deps.err(advice);
     if (error.code === "locked") return LOCKED;
     return error.code === "corrupt" ? DAMAGED : FAILED;
   }
@@ -58,13 +58,13 @@ const ADVICE: Partial<Record<RaftStoreErrorCode, string>> = {
   ].join("\n"),
 };
 
-interface Parsed extends Omit<RaftLogArguments, "provider"> {
+interface ParsedCommand extends Omit<RaftLogArguments, "provider"> {
   readonly command: keyof typeof COMMANDS;
   readonly keyFile: string | undefined;
 }
 
-function parse(texts: readonly string[]): Parsed | undefined {
-  const { values, positionals } = parsed(texts);
+function parse(texts: readonly string[]): ParsedCommand | undefined {
+  const { values, positionals } = parseFlags(texts);
   const [command, directory, ...rest] = positionals;
   if (values.help || command === undefined) return undefined;
   if (!isCommand(command)) throw new UsageError(`unknown command '${command}'`);
@@ -74,15 +74,15 @@ function parse(texts: readonly string[]): Parsed | undefined {
     command,
     keyFile: values["key-file"],
     directory,
-    from: indexOf(values.from, "--from", 0),
-    to: indexOf(values.to, "--to", Number.MAX_SAFE_INTEGER),
+    from: parseIndex(values.from, "--from", 0),
+    to: parseIndex(values.to, "--to", Number.MAX_SAFE_INTEGER),
     json: values.json,
     after: values.after,
     yes: values.yes,
   };
 }
 
-function parsed(texts: readonly string[]) {
+function parseFlags(texts: readonly string[]) {
   try {
     return parseArgs({
       args: [...texts],
@@ -106,7 +106,7 @@ function isCommand(text: string): text is keyof typeof COMMANDS {
   return Object.hasOwn(COMMANDS, text);
 }
 
-function indexOf(text: string | undefined, flag: string, otherwise: number): number {
+function parseIndex(text: string | undefined, flag: string, otherwise: number): number {
   if (text === undefined) return otherwise;
   if (!/^\d{1,15}$/.test(text)) throw new UsageError(`${flag} must be an index, not '${text}'`);
   return Number(text);

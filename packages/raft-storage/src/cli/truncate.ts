@@ -8,32 +8,32 @@ import { recover } from "../file/recovery.ts";
 import { SEGMENT_HEADER_BYTES } from "../file/segment/format.ts";
 import { isEntry } from "../file/segment/items.ts";
 import { fillWithZeros, withFile } from "../file/vfs/vfs.ts";
-import { type RaftLogArguments, type RaftLogPorts, UsageError } from "./command.ts";
+import { type RaftLogArguments, type RaftLogDependencies, UsageError } from "./command.ts";
 import { openLogLocation } from "./key-file.ts";
 
 const NOT_DONE = 2;
 
 /** Deletes the end of a log. @throws RaftStoreError `locked`, `corrupt`; UsageError if nothing valid would remain. */
-export async function truncate(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
-  const { after = "" } = given;
-  if (/^\d{1,15}$/.test(after)) return truncateEntries(given, ports, Number(after));
+export async function truncate(args: RaftLogArguments, deps: RaftLogDependencies): Promise<number> {
+  const { after = "" } = args;
+  if (/^\d{1,15}$/.test(after)) return truncateEntries(args, deps, Number(after));
   const [, name, offsetText] = /^(log-[0-9a-f]{16}\.wal)@(\d{1,15})$/.exec(after) ?? [];
   if (name === undefined || offsetText === undefined) {
     throw new UsageError("truncate requires --after INDEX or --after FILE@OFFSET");
   }
-  return truncateFile(given, ports, { name, offset: Number(offsetText) });
+  return truncateFile(args, deps, { name, offset: Number(offsetText) });
 }
 
 // Appends the last kept entry again, which replaces it and everything after it. No data is overwritten.
 async function truncateEntries(
-  given: RaftLogArguments,
-  ports: RaftLogPorts,
+  args: RaftLogArguments,
+  deps: RaftLogDependencies,
   index: number,
 ): Promise<number> {
-  const { directory, provider, yes } = given;
-  const { vfs, out, err } = ports;
+  const { directory, provider, yes } = args;
+  const { vfs, out, err } = deps;
   const unlock = await vfs.lock(directory);
-  const { state } = await openLogLocation(given, ports).then(recover).finally(unlock);
+  const { state } = await openLogLocation(args, deps).then(recover).finally(unlock);
   const { hardState } = state;
   const last = state.entries.at(-1)?.index ?? 0;
   const kept = state.entries.find((entry) => entry.index === index);
@@ -57,29 +57,30 @@ async function truncateEntries(
   return 0;
 }
 
-interface Place {
+interface SegmentPosition {
   readonly name: string;
   readonly offset: number;
 }
 
 async function truncateFile(
-  given: RaftLogArguments,
-  ports: RaftLogPorts,
-  cut: Place,
+  args: RaftLogArguments,
+  deps: RaftLogDependencies,
+  cut: SegmentPosition,
 ): Promise<number> {
-  const { directory, yes } = given;
-  const { vfs, out, err } = ports;
+  const { directory, yes } = args;
+  const { vfs, out, err } = deps;
   const unlock = await vfs.lock(directory);
   try {
-    const place = await openLogLocation(given, ports);
-    const records = await wholeRecords(place);
+    const place = await openLogLocation(args, deps);
+    const records = await readIntactRecords(place);
     const kept = records.filter((record) => isBefore(record, cut));
     checkCut(records, cut);
     const files = (await vfs.list(directory)).map(classify);
-    const isWhole = cut.offset > SEGMENT_HEADER_BYTES;
+    const keepsSegment = cut.offset > SEGMENT_HEADER_BYTES;
     const dropped = files
       .filter(
-        ({ type, name }) => type === "segment" && (isWhole ? name > cut.name : name >= cut.name),
+        ({ type, name }) =>
+          type === "segment" && (keepsSegment ? name > cut.name : name >= cut.name),
       )
       .map(({ name }) => name)
       .sort()
@@ -95,7 +96,7 @@ async function truncateFile(
       await vfs.remove(join(directory, name));
       await vfs.syncDirectory(directory);
     }
-    if (isWhole) {
+    if (keepsSegment) {
       await withFile(vfs.open(join(directory, cut.name), "update"), async (file) => {
         await fillWithZeros(file, cut.offset, await file.size());
         await file.sync();
@@ -109,7 +110,7 @@ async function truncateFile(
   }
 }
 
-async function wholeRecords(place: LogLocation): Promise<readonly WalkedRecord[]> {
+async function readIntactRecords(place: LogLocation): Promise<readonly WalkedRecord[]> {
   const records: WalkedRecord[] = [];
   await recover(place, (walked) => records.push(walked)).catch((error: unknown) => {
     if (!isRaftStoreError(error) || error.code !== "corrupt") throw error;
@@ -117,12 +118,12 @@ async function wholeRecords(place: LogLocation): Promise<readonly WalkedRecord[]
   return records;
 }
 
-function isBefore({ segment, offset }: WalkedRecord, cut: Place): boolean {
+function isBefore({ segment, offset }: WalkedRecord, cut: SegmentPosition): boolean {
   return segment.name < cut.name || (segment.name === cut.name && offset < cut.offset);
 }
 
 // Checks that the truncation point is at the boundary of an intact record and leaves at least one record.
-function checkCut(records: readonly WalkedRecord[], cut: Place): void {
+function checkCut(records: readonly WalkedRecord[], cut: SegmentPosition): void {
   const inFile = records.filter(({ segment }) => segment.name === cut.name);
   const places = [
     SEGMENT_HEADER_BYTES,

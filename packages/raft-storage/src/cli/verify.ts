@@ -1,18 +1,18 @@
 import { recover, type RecoveredLog } from "../file/recovery.ts";
-import type { RaftLogArguments, RaftLogPorts } from "./command.ts";
+import type { RaftLogArguments, RaftLogDependencies } from "./command.ts";
 import { openLogLocation } from "./key-file.ts";
 import { openSnapshotFile } from "../file/snapshot/read.ts";
 
 /** Reads the whole store and verifies its integrity. @throws RaftStoreError `corrupt`. */
-export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Promise<number> {
-  const { directory, json } = given;
-  const { out } = ports;
-  const place = await openLogLocation(given, ports);
+export async function verify(args: RaftLogArguments, deps: RaftLogDependencies): Promise<number> {
+  const { directory, json } = args;
+  const { out } = deps;
+  const location = await openLogLocation(args, deps);
   let records = 0;
-  const recovered = await recover(place, () => (records += 1));
+  const recovered = await recover(location, () => (records += 1));
   const snapshots = [];
   for (const { name, metadata } of recovered.snapshots) {
-    const reader = await openSnapshotFile(place, metadata);
+    const reader = await openSnapshotFile(location, metadata);
     try {
       let bytes = 0;
       for await (const chunk of reader.chunks()) bytes += chunk.byteLength;
@@ -23,7 +23,7 @@ export async function verify(given: RaftLogArguments, ports: RaftLogPorts): Prom
   }
   const summary = { ...summaryOf(directory, recovered), records, snapshots };
   if (json) out(JSON.stringify(summary));
-  else for (const line of inWords(summary)) out(line);
+  else for (const line of formatSummary(summary)) out(line);
   return 0;
 }
 
@@ -40,7 +40,7 @@ function summaryOf(directory: string, { state, segments, torn, obsolete }: Recov
   };
 }
 
-function inWords(
+function formatSummary(
   summary: ReturnType<typeof summaryOf> & {
     readonly records: number;
     readonly snapshots: readonly {

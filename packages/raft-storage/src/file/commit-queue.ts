@@ -20,7 +20,7 @@ type Job =
 /** Serializes store operations. Queued appends are committed together (group commit); every other operation runs on its own. */
 export class CommitQueue {
   readonly #commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined;
-  readonly #turn: Vfs["turn"];
+  readonly #yieldToEventLoop: Vfs["turn"];
   #jobs: Job[] = [];
   #running: Promise<void> | undefined;
   #failure: RaftStoreError | undefined;
@@ -31,10 +31,10 @@ export class CommitQueue {
    */
   constructor(
     commit: (group: readonly QueuedBatch[]) => Promise<void> | undefined,
-    turn: Vfs["turn"],
+    yieldToEventLoop: Vfs["turn"],
   ) {
     this.#commit = commit;
-    this.#turn = turn;
+    this.#yieldToEventLoop = yieldToEventLoop;
   }
 
   /** The error that stopped the queue, if any. */
@@ -83,11 +83,11 @@ export class CommitQueue {
   }
 
   async #run(): Promise<void> {
-    await this.#turn?.();
+    await this.#yieldToEventLoop?.();
     for (let job = this.#jobs[0]; job !== undefined; job = this.#jobs[0]) {
       const running = job.type === "append" ? this.#commitGroup() : this.#runExclusive();
       if (running !== undefined) await running;
-      if (this.#jobs[0]?.type === "append") await this.#turn?.();
+      if (this.#jobs[0]?.type === "append") await this.#yieldToEventLoop?.();
     }
     // In the same synchronous step as the last check of the queue, so that no job is missed.
     this.#running = undefined;

@@ -10,13 +10,16 @@ import { listNames, readFully, type Vfs, withFile } from "./vfs/vfs.ts";
 /** Size of the little-endian CRC-32 that follows the data in the file. */
 const CRC_BYTES = 4;
 
-interface Place {
+interface MetadataLocation {
   readonly vfs: Vfs;
   readonly directory: string;
 }
 
 /** Reads the metadata file. Returns undefined if there is no file. @throws RaftStoreError `corrupt`; disk errors. */
-export async function readMetadataFile({ vfs, directory }: Place): Promise<Uint8Array | undefined> {
+export async function readMetadataFile({
+  vfs,
+  directory,
+}: MetadataLocation): Promise<Uint8Array | undefined> {
   if (!(await listNames(vfs, directory)).includes(METADATA_NAME)) return undefined;
   const path = join(directory, METADATA_NAME);
   const bytes = await withFile(vfs.open(path, "read"), async (file) =>
@@ -28,9 +31,9 @@ export async function readMetadataFile({ vfs, directory }: Place): Promise<Uint8
 }
 
 /** Replaces the file atomically and durably. @throws disk errors. */
-export function writeMetadataFile(place: Place, data: Uint8Array): Promise<void> {
+export function writeMetadataFile(location: MetadataLocation, data: Uint8Array): Promise<void> {
   const bytes = new Uint8Array(data.byteLength + CRC_BYTES);
   bytes.set(data);
   writeU32(bytes, data.byteLength, crc32(data));
-  return replaceFile(place, METADATA_NAME, bytes);
+  return replaceFile(location, METADATA_NAME, bytes);
 }

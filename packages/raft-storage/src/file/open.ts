@@ -18,7 +18,7 @@ import { SegmentLog } from "./segment/log.ts";
 import { createSegment, publishSegment } from "./segment/roll.ts";
 import { SegmentPreallocator } from "./segment/preallocator.ts";
 import { SegmentWriter } from "./segment/writer.ts";
-import { superseded } from "./snapshot/retention.ts";
+import { expiredSnapshots } from "./snapshot/retention.ts";
 import { SnapshotCatalog } from "./snapshot/catalog.ts";
 import { type FileRaftStore, FileStore } from "./store.ts";
 import { IoModeSelector } from "./vfs/io-mode.ts";
@@ -80,7 +80,7 @@ async function openLocked(
     checkReached(directory, { sequence: end.header.sequence, offset: end.offset }, reached);
   }
   if (keys?.isEmpty === true) await keys.rotate();
-  const old = superseded(recovered.snapshots, options, options.nowMs());
+  const old = expiredSnapshots(recovered.snapshots, options, options.nowMs());
   const removed = [...recovered.obsolete, ...old.map(({ name }) => name)];
   const snapshots = recovered.snapshots.filter((file) => !old.includes(file));
   const log = await openLog(options, recovered, keys);
@@ -99,8 +99,8 @@ async function openLocked(
     await log.close();
     throw error;
   }
-  const shelf = new SnapshotCatalog({ ...options, keys }, options, snapshots);
-  return new FileStore({ options, unlock, keys, log, witness, shelf, initial: recovered.state });
+  const catalog = new SnapshotCatalog({ ...options, keys }, options, snapshots);
+  return new FileStore({ options, unlock, keys, log, witness, catalog, initial: recovered.state });
 }
 
 // Loads the data keys. Without a provider, the first encrypted file causes an error that names it.
@@ -114,20 +114,20 @@ async function openLog(
   keys: KeyRing | undefined,
 ): Promise<SegmentLog> {
   const { vfs, directory } = options;
-  const pace = new IoModeSelector(options.diskCalls);
-  const supply = new SegmentPreallocator({
+  const ioMode = new IoModeSelector(options.diskCalls);
+  const preallocator = new SegmentPreallocator({
     ...options,
     onAllocationFailed: (cause) => reportDiskFull(options, cause),
   });
   const name = recovered.segments.at(-1)?.name;
   const { segments, writer } =
     recovered.end === undefined || name === undefined
-      ? await makeFirst({ ...options, keys }, supply, pace)
+      ? await createFirstSegment({ ...options, keys }, preallocator, ioMode)
       : {
           segments: recovered.segments,
-          writer: await openEnd({ vfs, path: join(directory, name) }, recovered.end, pace),
+          writer: await openEnd({ vfs, path: join(directory, name) }, recovered.end, ioMode),
         };
-  const log = new SegmentLog({ vfs, directory, keys, supply, segments, writer });
+  const log = new SegmentLog({ vfs, directory, keys, preallocator, segments, writer });
   if (keys === undefined || recovered.end === undefined) return log;
   try {
     // An encrypted segment must not be continued by another process, because nonces could repeat; see keys/cipher.ts.
@@ -143,7 +143,7 @@ async function openLog(
 async function openEnd(
   { vfs, path }: { readonly vfs: Vfs; readonly path: string },
   end: LogEnd,
-  pace: IoModeSelector,
+  ioMode: IoModeSelector,
 ): Promise<SegmentWriter> {
   const file = await vfs.open(path, "update");
   try {
@@ -152,20 +152,20 @@ async function openEnd(
     await rewriteRange(file, end.durable, end.offset);
     if (end.torn) await fillWithZeros(file, end.offset, end.fileBytes);
     await file.sync();
-    return await SegmentWriter.open(file, { ...end, cipher: undefined }, pace);
+    return await SegmentWriter.open(file, { ...end, cipher: undefined }, ioMode);
   } catch (error) {
     await file.close();
     throw error;
   }
 }
 
-async function makeFirst(
+async function createFirstSegment(
   place: ResolvedOptions & { readonly keys: KeyRing | undefined },
-  supply: SegmentPreallocator,
-  pace: IoModeSelector,
+  preallocator: SegmentPreallocator,
+  ioMode: IoModeSelector,
 ): Promise<{ readonly segments: readonly SegmentSummary[]; readonly writer: SegmentWriter }> {
   const { vfs, directory } = place;
-  const made = await createSegment(place, supply, {
+  const created = await createSegment(place, preallocator, {
     sequence: 1,
     previousEnd: 0,
     reset: false,
@@ -173,11 +173,11 @@ async function makeFirst(
     nextBodyBytes: 0,
   });
   try {
-    const name = await publishSegment(vfs, directory, made);
-    const writer = await SegmentWriter.open(made.file, made.end, pace);
+    const name = await publishSegment(vfs, directory, created);
+    const writer = await SegmentWriter.open(created.file, created.end, ioMode);
     return { segments: [{ name, indexMax: 0 }], writer };
   } catch (error) {
-    await made.file.close();
+    await created.file.close();
     throw error;
   }
 }

@@ -40,31 +40,31 @@ export interface RecoveredLog {
  * @throws RaftStoreError `corrupt` with file, offset and the intact part before it, `failed`.
  */
 export async function recover(
-  place: LogLocation,
+  location: LogLocation,
   visit: (walked: WalkedRecord) => void = () => undefined,
 ): Promise<RecoveredLog> {
-  const { vfs, directory } = place;
+  const { vfs, directory } = location;
   const files = (await listNames(vfs, directory)).map(classify);
   const names = files
     .filter((file) => file.type === "segment")
     .sort((left, right) => left.sequence - right.sequence);
-  const segments = await readHeaders(place, names);
+  const segments = await readHeaders(location, names);
   const start = Math.max(
     segments.findLastIndex(({ header }) => header.reset),
     0,
   );
   const reader = new LogReader(visit);
   const walkedTo = await reader.addIntactPart(() =>
-    walkLog(place, segments.slice(start), (walked) => reader.take(walked)),
+    walkLog(location, segments.slice(start), (walked) => reader.take(walked)),
   );
   const end = reader.withoutMissingSnapshot(walkedTo, new Set(files.map(({ name }) => name)));
   const fault = reader.replay.check();
   if (fault !== undefined) throw corrupt(join(directory, segments[start]?.name ?? ""), 0, fault);
   const state = reader.replay.state();
   if (state.snapshot !== undefined) {
-    await (await openSnapshotFile(place, state.snapshot)).close();
+    await (await openSnapshotFile(location, state.snapshot)).close();
   }
-  const snapshots = await readSnapshots(place, { files, state });
+  const snapshots = await readSnapshots(location, { files, state });
   const known = new Set(snapshots.map(({ name }) => name));
   const obsolete = [
     ...segments.slice(0, start).map(({ name }) => name),
@@ -127,7 +127,7 @@ class LogReader {
       if (!isRaftStoreError(error) || error.code !== "corrupt") throw error;
       const { file = "", offset = 0 } = error;
       const intact = this.#intact();
-      const message = `${error.message}; intact before the damage: ${inWords(intact)}`;
+      const message = `${error.message}; intact before the damage: ${formatIntactPart(intact)}`;
       throw new RaftStoreError("corrupt", message, { file, offset, intact });
     }
   }
@@ -144,7 +144,7 @@ class LogReader {
   }
 }
 
-function inWords({ segments, records, entries }: IntactPart): string {
+function formatIntactPart({ segments, records, entries }: IntactPart): string {
   const range = entries === undefined ? "no entry" : `entries ${entries.first} to ${entries.last}`;
   return `${segments} whole segments, ${records} records, ${range}`;
 }
@@ -156,10 +156,10 @@ async function readSnapshots(
 ): Promise<readonly SnapshotFile[]> {
   const { snapshot } = found.state;
   if (snapshot === undefined) return [];
-  const present = snapshotName(snapshot);
+  const currentName = snapshotName(snapshot);
   const snapshots: SnapshotFile[] = [];
   for (const file of found.files) {
-    if (file.type !== "snapshot" || file.name > present) continue;
+    if (file.type !== "snapshot" || file.name > currentName) continue;
     const head = await readSnapshotHeader(vfs, join(directory, file.name));
     const { name, metadata } = file;
     snapshots.push({ name, metadata, takenAtMs: head?.takenAtMs, keyId: head?.seal?.key.id });

@@ -48,7 +48,7 @@ export interface FileStoreDependencies {
   readonly keys: KeyRing | undefined;
   readonly log: SegmentLog;
   readonly witness: Witness | undefined;
-  readonly shelf: SnapshotCatalog;
+  readonly catalog: SnapshotCatalog;
   readonly initial: StoredState;
 }
 
@@ -86,20 +86,20 @@ export class FileStore implements FileRaftStore {
   /** The last call for metadata. These calls have their own queue, so that appends continue. */
   #metadataCall: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: FileStoreDependencies) {
-    this.#options = parts.options;
-    this.#unlock = parts.unlock;
-    this.#keys = parts.keys;
-    this.#log = parts.log;
-    this.#witness = parts.witness;
+  constructor(deps: FileStoreDependencies) {
+    this.#options = deps.options;
+    this.#unlock = deps.unlock;
+    this.#keys = deps.keys;
+    this.#log = deps.log;
+    this.#witness = deps.witness;
     this.#start = () => startBody(this.#hardState, this.#bounds.snapshot);
-    this.#initial = parts.initial;
-    const { hardState, snapshot, entries } = parts.initial;
+    this.#initial = deps.initial;
+    const { hardState, snapshot, entries } = deps.initial;
     this.#hardState = hardState;
     this.#bounds = { snapshot, last: entries.at(-1)?.index ?? snapshot?.index ?? 0 };
-    this.#catalog = parts.shelf;
-    this.#staging = new Staging((metadata) => SnapshotWriter.create(this.#place, metadata));
-    const { vfs } = parts.options;
+    this.#catalog = deps.catalog;
+    this.#staging = new Staging((metadata) => SnapshotWriter.create(this.#location, metadata));
+    const { vfs } = deps.options;
     this.#queue = new CommitQueue((group) => this.#commit(group), vfs.turn?.bind(vfs));
   }
 
@@ -223,7 +223,7 @@ export class FileStore implements FileRaftStore {
     return this.#closing;
   }
 
-  get #place(): SnapshotLocation {
+  get #location(): SnapshotLocation {
     return { ...this.#options, keys: this.#keys };
   }
 
@@ -260,7 +260,7 @@ export class FileStore implements FileRaftStore {
       }
       return this.#committed(accepted);
     } catch (cause) {
-      throw this.#faultOf(cause);
+      throw this.#handleError(cause);
     }
   }
 
@@ -325,7 +325,7 @@ export class FileStore implements FileRaftStore {
     metadata: SnapshotMetadata,
     chunks: AsyncIterable<Uint8Array>,
   ): Promise<SnapshotWriter> {
-    const writer = await SnapshotWriter.create(this.#place, metadata);
+    const writer = await SnapshotWriter.create(this.#location, metadata);
     try {
       for await (const chunk of readSource(chunks, this.#endSources.signal)) {
         await writer.write(chunk);
@@ -392,12 +392,12 @@ export class FileStore implements FileRaftStore {
     try {
       return await operation();
     } catch (cause) {
-      throw this.#faultOf(cause);
+      throw this.#handleError(cause);
     }
   }
 
-  #faultOf(cause: unknown): RaftStoreError {
-    const error = typed(cause, this.#options.directory);
+  #handleError(cause: unknown): RaftStoreError {
+    const error = toStoreError(cause, this.#options.directory);
     if (error.code === "failed") this.#queue.fail(error);
     return error;
   }
@@ -408,7 +408,7 @@ export class FileStore implements FileRaftStore {
   }
 }
 
-function typed(cause: unknown, file: string): RaftStoreError {
+function toStoreError(cause: unknown, file: string): RaftStoreError {
   if (isRaftStoreError(cause)) return cause;
   return isOutOfSpace(cause)
     ? new RaftStoreError("disk-full", "the disk is full", { file, cause })

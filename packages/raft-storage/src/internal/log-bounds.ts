@@ -73,11 +73,11 @@ export function checkSnapshot(
 ): void {
   const { confState, index } = metadata;
   if (index < 1) throw invalid("a snapshot needs an index above 0");
-  const present = bounds.snapshot?.index ?? 0;
-  if (index < present) {
+  const current = bounds.snapshot?.index ?? 0;
+  if (index < current) {
     throw new RaftStoreError(
       "stale-snapshot",
-      `snapshot ${index} is older than the stored one at ${present}`,
+      `snapshot ${index} is older than the stored one at ${current}`,
     );
   }
   if (!options.truncateLog && index > bounds.last) {

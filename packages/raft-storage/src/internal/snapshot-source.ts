@@ -15,7 +15,7 @@ export async function* readSource(
   let atEnd = false;
   try {
     for (;;) {
-      const { done, value } = await nextOf(source, closing);
+      const { done, value } = await readNextChunk(source, closing);
       atEnd = done === true;
       if (done === true) return;
       if (!isBytes(value)) throw notBytes(value);
@@ -42,7 +42,7 @@ function notBytes(chunk: unknown): RaftStoreError {
   return new RaftStoreError("snapshot-source", message);
 }
 
-async function nextOf(
+async function readNextChunk(
   source: AsyncIterator<Uint8Array, unknown>,
   closing: AbortSignal,
 ): Promise<IteratorResult<Uint8Array, unknown>> {

@@ -34,10 +34,10 @@ interface Outcome {
   durable: number;
 }
 
-const AT_ONCE = 7;
+const CONCURRENT_STEPS = 7;
 
 /** Runs the steps until one fails. Starts the first `atOnce` steps concurrently. */
-async function work(
+async function runSteps(
   subject: CrashSubject,
   vfs: FaultVfs,
   plan: { readonly steps: readonly CrashStep[]; readonly atOnce: number },
@@ -61,7 +61,7 @@ async function work(
 }
 
 /** Opens a store after a crash. Resolves to the allowed model that matches its content. */
-async function found(
+async function verifyRecovery(
   subject: CrashSubject,
   vfs: FaultVfs,
   expected: { readonly models: readonly StoreModel[]; readonly outcome: Outcome },
@@ -80,7 +80,7 @@ async function found(
   assert(false, `the store holds none of the states that it may: ${message}`);
 }
 
-async function goesOn(subject: CrashSubject, vfs: FaultVfs): Promise<void> {
+async function verifyStillWritable(subject: CrashSubject, vfs: FaultVfs): Promise<void> {
   const store = await subject.open(vfs);
   const { entries, snapshot } = store.initial();
   const last = entries.at(-1)?.index ?? snapshot?.index ?? 0;
@@ -97,42 +97,42 @@ function crashAt(
   return (_, __, count) => (count === point ? "crash" : undefined);
 }
 
-async function operationsOf(subject: CrashSubject, atOnce: number): Promise<number> {
+async function countOperations(subject: CrashSubject, atOnce: number): Promise<number> {
   const probe = createFaultVfs({ random: randomOf(0) });
-  const outcome = await work(subject, probe, { steps: fixedSteps, atOnce });
+  const outcome = await runSteps(subject, probe, { steps: fixedSteps, atOnce });
   assert(outcome.durable === fixedSteps.length, "without faults every step must succeed");
   return probe.operationCount;
 }
 
-async function everyPoint(subject: CrashSubject, atOnce: number): Promise<void> {
+async function crashAtEveryPoint(subject: CrashSubject, atOnce: number): Promise<void> {
   const models = modelsOf(fixedSteps);
-  const points = await operationsOf(subject, atOnce);
+  const points = await countOperations(subject, atOnce);
   for (let point = 1; point <= points; point += 1) {
     for (const seed of [1, 2]) {
       const random = randomOf(seed * 1_000 + point);
       const sectorBytes = seed % 2 === 0 ? 4_096 : 512;
       const names = (seed + point) % 2 === 0 ? "any" : "in-order";
       const vfs = createFaultVfs({ random, sectorBytes, names, fault: crashAt(point) });
-      const outcome = await work(subject, vfs, { steps: fixedSteps, atOnce });
+      const outcome = await runSteps(subject, vfs, { steps: fixedSteps, atOnce });
       const rebooted = vfs.reboot({ random: randomOf(seed) });
-      await found(subject, rebooted, { models, outcome });
-      await goesOn(subject, rebooted);
+      await verifyRecovery(subject, rebooted, { models, outcome });
+      await verifyStillWritable(subject, rebooted);
     }
   }
 }
 
 async function crashDuringRecovery(subject: CrashSubject): Promise<void> {
   const models = modelsOf(fixedSteps);
-  const points = await operationsOf(subject, 0);
+  const points = await countOperations(subject, 0);
   for (let point = 1; point < points; point += 7) {
     const first = createFaultVfs({ random: randomOf(point), fault: crashAt(point) });
-    const outcome = await work(subject, first, { steps: fixedSteps, atOnce: 0 });
+    const outcome = await runSteps(subject, first, { steps: fixedSteps, atOnce: 0 });
     for (let second = 1; second < 30; second += 3) {
       const recovering = first.reboot({ random: randomOf(second), fault: crashAt(second) });
       const opened = await subject.open(recovering).catch(() => undefined);
       await opened?.close().catch(() => undefined);
       const rebooted = recovering.reboot({ random: randomOf(second + 1) });
-      await found(subject, rebooted, { models, outcome });
+      await verifyRecovery(subject, rebooted, { models, outcome });
     }
   }
 }
@@ -141,13 +141,13 @@ async function shortWrites(subject: CrashSubject): Promise<void> {
   const fault = (operation: VfsOperation, _: string, count: number): VfsFault | undefined =>
     operation === "write" && count % 2 === 0 ? "short-write" : undefined;
   const vfs = createFaultVfs({ random: randomOf(5), fault });
-  const outcome = await work(subject, vfs, { steps: fixedSteps, atOnce: 0 });
+  const outcome = await runSteps(subject, vfs, { steps: fixedSteps, atOnce: 0 });
   assert(outcome.durable === fixedSteps.length, "a short write is no fault");
-  await found(subject, vfs, { models: modelsOf(fixedSteps), outcome });
+  await verifyRecovery(subject, vfs, { models: modelsOf(fixedSteps), outcome });
 }
 
 async function diskFull(subject: CrashSubject): Promise<void> {
-  const points = await operationsOf(subject, 0);
+  const points = await countOperations(subject, 0);
   const outcome = { begun: fixedSteps.length, durable: fixedSteps.length };
   for (let point = 1; point <= points; point += 1) {
     let full = false;
@@ -158,7 +158,7 @@ async function diskFull(subject: CrashSubject): Promise<void> {
     const vfs = createFaultVfs({ random: randomOf(point), fault });
     const store = await subject.open(vfs).catch(() => undefined);
     if (store === undefined) {
-      await goesOn(subject, vfs.reboot({ random: randomOf(1) }));
+      await verifyStillWritable(subject, vfs.reboot({ random: randomOf(1) }));
       continue;
     }
     for (const step of fixedSteps) {
@@ -174,7 +174,7 @@ async function diskFull(subject: CrashSubject): Promise<void> {
     }
     await store.close();
     full = false;
-    await found(subject, vfs, { models: modelsOf(fixedSteps), outcome });
+    await verifyRecovery(subject, vfs, { models: modelsOf(fixedSteps), outcome });
   }
 }
 
@@ -188,7 +188,7 @@ async function diskFullOnce(subject: CrashSubject): Promise<void> {
 
 /** Fails write or create number `point` with ENOSPC and checks the store. Returns false if the steps need fewer such operations. */
 async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
-  const steps = fixedSteps.slice(0, AT_ONCE);
+  const steps = fixedSteps.slice(0, CONCURRENT_STEPS);
   const waiting = [...steps];
   const calls: Promise<void>[] = [];
   const make = async (step: CrashStep): Promise<void> => {
@@ -214,7 +214,7 @@ async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
   for (const call of calls.slice(written)) await assertRejects("disk-full", call);
   await store.close();
   const outcome = { begun: written, durable: written };
-  await found(subject, vfs, { models: modelsOf(steps), outcome });
+  await verifyRecovery(subject, vfs, { models: modelsOf(steps), outcome });
   return wasFull;
 }
 
@@ -224,7 +224,7 @@ async function fullAt(subject: CrashSubject, point: number): Promise<boolean> {
  */
 async function failsOnce(subject: CrashSubject): Promise<void> {
   const models = modelsOf(fixedSteps);
-  const points = await operationsOf(subject, 0);
+  const points = await countOperations(subject, 0);
   for (let point = 1; point <= points; point += 1) {
     for (const crashAfter of [2, 5, Infinity]) {
       const fault = (operation: VfsOperation, _: string, count: number): VfsFault | undefined => {
@@ -232,20 +232,23 @@ async function failsOnce(subject: CrashSubject): Promise<void> {
         return count === point && operation !== "read" ? "EIO" : undefined;
       };
       const vfs = createFaultVfs({ random: randomOf(point), fault });
-      const outcome = await work(subject, vfs, { steps: fixedSteps, atOnce: 0 });
+      const outcome = await runSteps(subject, vfs, { steps: fixedSteps, atOnce: 0 });
       const rebooted = vfs.reboot({ random: randomOf(point) });
-      await found(subject, rebooted, { models, outcome });
-      await goesOn(subject, rebooted);
+      await verifyRecovery(subject, rebooted, { models, outcome });
+      await verifyStillWritable(subject, rebooted);
     }
   }
 }
 
 /** All cases. Each one tests its failure at every possible point. */
 export const crashCases: readonly CrashCase[] = [
-  { name: "loses nothing synced at any crash point", run: (subject) => everyPoint(subject, 0) },
+  {
+    name: "loses nothing synced at any crash point",
+    run: (subject) => crashAtEveryPoint(subject, 0),
+  },
   {
     name: "loses nothing synced at any crash point with concurrent calls",
-    run: (subject) => everyPoint(subject, AT_ONCE),
+    run: (subject) => crashAtEveryPoint(subject, CONCURRENT_STEPS),
   },
   { name: "survives a crash during recovery", run: crashDuringRecovery },
   { name: "is not disturbed by short writes", run: shortWrites },
@@ -276,7 +279,7 @@ export async function runCrashSeed(subject: CrashSubject, seed: number): Promise
   let model = emptyModel;
   for (let generation = 0; generation < GENERATIONS; generation += 1) {
     const steps = randomSteps(random, 1 + Math.floor(random() * STEPS_MAX), model);
-    const outcome = await work(subject, vfs, { steps, atOnce: 0 });
+    const outcome = await runSteps(subject, vfs, { steps, atOnce: 0 });
     // Interrupts half of the recoveries, too.
     if (random() < 0.5) {
       vfs = vfs.reboot({ ...options(), fault: crashAt(1 + Math.floor(random() * 30)) });
@@ -286,7 +289,7 @@ export async function runCrashSeed(subject: CrashSubject, seed: number): Promise
         .catch(() => undefined);
     }
     vfs = vfs.reboot({ random });
-    model = await found(subject, vfs, { models: modelsOf(steps, model), outcome });
+    model = await verifyRecovery(subject, vfs, { models: modelsOf(steps, model), outcome });
     vfs = vfs.reboot(options());
   }
 }

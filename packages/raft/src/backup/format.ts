@@ -49,7 +49,7 @@ export class BackupDecoder {
   /** Reads the header. Call it before `next`. */
   async header(): Promise<BackupHeader> {
     if (new TextDecoder().decode(await this.#take(MAGIC.length)) !== MAGIC) {
-      throw refused("was not made by node.backup(), or by a later release");
+      throw invalidBackupError("was not made by node.backup(), or by a later release");
     }
     const header = JSON.parse(new TextDecoder().decode(await this.#block())) as BackupHeader;
     this.#missingBytes = header.byteLength;
@@ -59,7 +59,8 @@ export class BackupDecoder {
   /** The next part of the snapshot; undefined at its end. */
   async next(): Promise<Uint8Array | undefined> {
     if (this.#missingBytes === 0) {
-      if (await this.#hasMore()) throw refused("has data after its end; use another copy");
+      if (await this.#hasMore())
+        throw invalidBackupError("has data after its end; use another copy");
       return undefined;
     }
     const data = await this.#block();
@@ -75,13 +76,13 @@ export class BackupDecoder {
       this.#checksum = crc32(data, this.#checksum);
       if (this.#checksum === prefix.getUint32(4, true)) return data;
     }
-    throw refused("is damaged; use another copy");
+    throw invalidBackupError("is damaged; use another copy");
   }
 
   async #take(length: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(length);
     for (let at = 0; at < length;) {
-      if (!(await this.#hasMore())) throw refused("is incomplete; use another copy");
+      if (!(await this.#hasMore())) throw invalidBackupError("is incomplete; use another copy");
       const part = this.#unread.subarray(0, length - at);
       bytes.set(part, at);
       at += part.byteLength;
@@ -96,7 +97,9 @@ export class BackupDecoder {
       if (next.done === true) return false;
       if (!isBytes(next.value)) {
         const type = typeNameOf(next.value);
-        throw refused(`must be bytes or a stream of bytes, as from createReadStream, not ${type}`);
+        throw invalidBackupError(
+          `must be bytes or a stream of bytes, as from createReadStream, not ${type}`,
+        );
       }
       this.#unread = next.value;
     }
@@ -104,6 +107,6 @@ export class BackupDecoder {
   }
 }
 
-function refused(reason: string): RaftNodeError {
+function invalidBackupError(reason: string): RaftNodeError {
   return invalidArgument(`nothing was written: the backup ${reason}`);
 }

@@ -76,13 +76,13 @@ export interface TuningCallback {
 
 /** Wraps a callback that returns a tuning value. Failures yield the fallback, since they are no reason to stop every member. */
 export function guardNumber(
-  ask: () => unknown,
+  callback: () => unknown,
   { name, fallback, logger }: TuningCallback,
 ): () => number {
   const report = logOnce(logger, `${name} gave no number; the node uses ${fallback}`);
   return () => {
     try {
-      const value = ask();
+      const value = callback();
       if (typeof value === "number" && !Number.isNaN(value)) return value;
       if (value instanceof Promise) value.catch(report);
       report(new TypeError(`it returned ${String(value)}`));

@@ -35,13 +35,13 @@ export async function withSnapshot<T>(
         `openSnapshot does not return the snapshot at ${index}, which the store has confirmed`,
       );
     }
-    return await use(reader.metadata, wholeChunks(reader));
+    return await use(reader.metadata, verifiedChunks(reader));
   } finally {
     await reader?.close();
   }
 }
 
-async function* wholeChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> {
+async function* verifiedChunks(reader: SnapshotReader): AsyncGenerator<Uint8Array> {
   let bytes = 0;
   for await (const chunk of reader.chunks()) {
     if (!isBytes(chunk))

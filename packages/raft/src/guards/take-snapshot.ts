@@ -31,8 +31,8 @@ export async function storeSnapshot(
   };
   const source = stateMachine.snapshot();
   try {
-    const chunks = bounded(source, options);
-    return await saveAndVerifySnapshot(store, trial ? tried(chunks, trial) : chunks, {
+    const chunks = withSizeLimit(source, options);
+    return await saveAndVerifySnapshot(store, trial ? withTrialRestore(chunks, trial) : chunks, {
       metadata,
       truncateLog: false,
     });
@@ -42,7 +42,7 @@ export async function storeSnapshot(
   }
 }
 
-async function* bounded(
+async function* withSizeLimit(
   chunks: AsyncIterable<Uint8Array>,
   { clock, limits }: StoreSnapshotOptions,
 ): AsyncGenerator<Uint8Array> {
@@ -70,7 +70,7 @@ interface Trial {
   readonly expected: unknown;
 }
 
-async function* tried(
+async function* withTrialRestore(
   chunks: AsyncIterable<Uint8Array>,
   { create, index, expected }: Trial,
 ): AsyncGenerator<Uint8Array> {

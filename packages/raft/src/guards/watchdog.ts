@@ -3,7 +3,7 @@ import type { RaftLogger } from "../logger.ts";
 import { CALL_OVERDUE_MS, WATCHDOG_PERIOD_MS } from "./limits.ts";
 
 /** Dependencies of a watchdog. */
-export interface WatchdogPorts {
+export interface WatchdogDependencies {
   readonly clock: Clock;
   readonly logger: RaftLogger;
 }
@@ -16,14 +16,14 @@ export interface Deadline {
 
 /** Reports a call into the application that hangs. It watches one call at a time, and calls share a timer to keep the overhead low. It counts timer periods, so that a process pause is not blamed on a call. */
 export class Watchdog {
-  readonly #ports: WatchdogPorts;
+  readonly #deps: WatchdogDependencies;
   readonly #deadline: Deadline | undefined;
   #call: string | undefined;
   #waitedMs = 0;
   #cancel: (() => void) | undefined;
 
-  constructor(ports: WatchdogPorts, deadline?: Deadline) {
-    this.#ports = ports;
+  constructor(deps: WatchdogDependencies, deadline?: Deadline) {
+    this.#deps = deps;
     this.#deadline = deadline;
   }
 
@@ -51,10 +51,10 @@ export class Watchdog {
   }
 
   #arm(): void {
-    this.#cancel ??= this.#ports.clock.setTimer(WATCHDOG_PERIOD_MS, () => this.#look());
+    this.#cancel ??= this.#deps.clock.setTimer(WATCHDOG_PERIOD_MS, () => this.#check());
   }
 
-  #look(): void {
+  #check(): void {
     this.#cancel = undefined;
     if (this.#call === undefined) return;
     const message = `${this.#call} has not ended after ${this.#waitedMs} ms`;
@@ -63,7 +63,7 @@ export class Watchdog {
       return;
     }
     if (this.#waitedMs === CALL_OVERDUE_MS)
-      this.#ports.logger.error(`${message}; the node waits for it`);
+      this.#deps.logger.error(`${message}; the node waits for it`);
     this.#waitedMs += WATCHDOG_PERIOD_MS;
     this.#arm();
   }

@@ -6,7 +6,7 @@ import type { ResolvedOptions } from "../options.ts";
 import { hasQuorum } from "../replica/members.ts";
 
 /** Dependencies of {@link ForeignPeers}. */
-export interface ForeignPeersPorts {
+export interface ForeignPeersDependencies {
   readonly options: ResolvedOptions;
   readonly confState: ConfState;
   readonly leadership: { readonly leader: NodeId | undefined };
@@ -14,23 +14,23 @@ export interface ForeignPeersPorts {
 
 /** Tracks peers that belong to other Raft groups, and decides whether this member is the one with the wrong store. */
 export class ForeignPeers {
-  readonly #ports: ForeignPeersPorts;
+  readonly #deps: ForeignPeersDependencies;
   readonly #heardMs = new Map<NodeId, number>();
   readonly #logged = new Set<NodeId>();
   #leaderlessTicks = 0;
 
-  constructor(ports: ForeignPeersPorts) {
-    this.#ports = ports;
+  constructor(deps: ForeignPeersDependencies) {
+    this.#deps = deps;
   }
 
   has(peer: NodeId): boolean {
-    const { clock, electionTicks, tickMs } = this.#ports.options;
+    const { clock, electionTicks, tickMs } = this.#deps.options;
     const ageMs = clock.now() - (this.#heardMs.get(peer) ?? -Infinity);
     return ageMs <= WRONG_STORE_ELECTION_TIMEOUTS * electionTicks * tickMs;
   }
 
   add(peer: NodeId, mismatch: string): void {
-    const { clock, logger } = this.#ports.options;
+    const { clock, logger } = this.#deps.options;
     if (this.#logged.size >= INBOUND_CONNECTIONS_MAX) {
       this.#logged.clear();
       this.#heardMs.clear();
@@ -47,13 +47,13 @@ export class ForeignPeers {
   }
 
   tick(): void {
-    const hasLeader = this.#ports.leadership.leader !== undefined;
+    const hasLeader = this.#deps.leadership.leader !== undefined;
     this.#leaderlessTicks = hasLeader ? 0 : this.#leaderlessTicks + 1;
   }
 
   /** Whether this member was started with the wrong data directory: the reporting peer's group is the real one, and this member's store does not belong to it. Normally this takes a report from that group's leader or from a quorum, so that one peer with a stale directory cannot stop a working group. */
   isMisplaced({ isLeader, record }: PeerReport): boolean {
-    const { confState, options } = this.#ports;
+    const { confState, options } = this.#deps;
     const { id, electionTicks } = options;
     const isExpected = id in record.marks && !(id in record.removed);
     if (hasQuorum(confState, (voter) => voter === id)) {

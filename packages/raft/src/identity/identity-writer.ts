@@ -6,7 +6,7 @@ import type { ResolvedOptions } from "../options.ts";
 import { type StoredIdentity, writeIdentity } from "./stored-identity.ts";
 
 /** Dependencies of an {@link IdentityWriter}. */
-export interface IdentityWriterPorts {
+export interface IdentityWriterDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "logger">;
   readonly store: RaftStore;
   readonly onSaved: () => void;
@@ -15,13 +15,13 @@ export interface IdentityWriterPorts {
 
 /** Saves the identity in the background: advancing high-water marks every few seconds, all other changes immediately. */
 export class IdentityWriter {
-  readonly #ports: IdentityWriterPorts;
+  readonly #deps: IdentityWriterDependencies;
   #saved: StoredIdentity;
   #savedAtMs = -Infinity;
   #blockedUntilMs = -Infinity;
 
-  constructor(ports: IdentityWriterPorts, saved: StoredIdentity) {
-    this.#ports = ports;
+  constructor(deps: IdentityWriterDependencies, saved: StoredIdentity) {
+    this.#deps = deps;
     this.#saved = saved;
   }
 
@@ -32,7 +32,7 @@ export class IdentityWriter {
 
   /** Starts a write if one is due. Call it after each change, and periodically. */
   saveIfDue(identity: StoredIdentity): void {
-    const nowMs = this.#ports.options.clock.now();
+    const nowMs = this.#deps.options.clock.now();
     if (identity === this.#saved || nowMs < this.#blockedUntilMs) return;
     const isDue = nowMs >= this.#savedAtMs + HIGH_WATER_MARK_SAVE_MS;
     if (isDue || isUrgentChange(this.#saved, identity)) this.save(identity);
@@ -40,11 +40,11 @@ export class IdentityWriter {
 
   /** Starts a write now. The store's `close` waits for it. */
   save(identity: StoredIdentity): void {
-    if (identity !== this.#saved) this.#write(identity).catch(this.#ports.onFailed);
+    if (identity !== this.#saved) this.#write(identity).catch(this.#deps.onFailed);
   }
 
   async #write(identity: StoredIdentity): Promise<void> {
-    const { options, store, onSaved } = this.#ports;
+    const { options, store, onSaved } = this.#deps;
     this.#blockedUntilMs = Infinity;
     try {
       await writeIdentity(store, identity);

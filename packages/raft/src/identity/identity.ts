@@ -8,14 +8,14 @@ import { HOW_TO_REPLACE, logLost } from "../replica/lost-log.ts";
 import { membersOf } from "../replica/members.ts";
 import type { ReplicaState } from "../replica/state.ts";
 import { hardStateWrite, type StorageWriter } from "../replica/storage-writer.ts";
-import { ForeignPeers, type ForeignPeersPorts } from "./foreign-peers.ts";
+import { ForeignPeers, type ForeignPeersDependencies } from "./foreign-peers.ts";
 import { adoptGroupId, GroupIdProposer } from "./group-id.ts";
 import { IdentityWriter, isUrgentChange } from "./identity-writer.ts";
 import { describeMismatch, type GroupRecord, type HighWaterMark, mergeMembers } from "./record.ts";
 import { hasMetadata, type StoredIdentity } from "./stored-identity.ts";
 
 /** Dependencies of {@link Identity}. */
-export interface IdentityPorts extends ForeignPeersPorts {
+export interface IdentityDependencies extends ForeignPeersDependencies {
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly commits: { readonly queuedIndex: number; readonly durableTerm: number };
   readonly state: ReplicaState;
@@ -34,21 +34,21 @@ export interface IdentityPorts extends ForeignPeersPorts {
 export class Identity {
   readonly foreignPeers: ForeignPeers;
   readonly isPersistent: boolean;
-  readonly #ports: IdentityPorts;
+  readonly #deps: IdentityDependencies;
   readonly #writer: IdentityWriter;
   readonly #proposer = new GroupIdProposer();
   readonly #hasStartedEmpty: boolean;
   #current: StoredIdentity;
 
-  constructor(ports: IdentityPorts, store: RaftStore, stored: StoredIdentity) {
-    this.#ports = ports;
+  constructor(deps: IdentityDependencies, store: RaftStore, stored: StoredIdentity) {
+    this.#deps = deps;
     this.#current = stored;
-    this.#hasStartedEmpty = ports.core.status().lastIndex <= EMPTY_STATE_INDEX;
+    this.#hasStartedEmpty = deps.core.status().lastIndex <= EMPTY_STATE_INDEX;
     this.isPersistent = hasMetadata(store);
-    this.foreignPeers = new ForeignPeers(ports);
-    const onSaved = (): void => ports.reports.push();
-    const onFailed = (error: unknown): void => ports.fail(error);
-    this.#writer = new IdentityWriter({ options: ports.options, store, onSaved, onFailed }, stored);
+    this.foreignPeers = new ForeignPeers(deps);
+    const onSaved = (): void => deps.reports.push();
+    const onFailed = (error: unknown): void => deps.fail(error);
+    this.#writer = new IdentityWriter({ options: deps.options, store, onSaved, onFailed }, stored);
   }
 
   get record(): GroupRecord {
@@ -57,7 +57,7 @@ export class Identity {
 
   /** Brings the record up to date with this member's own state, and returns it for a report. */
   refresh(): GroupRecord {
-    const { core, commits, confState } = this.#ports;
+    const { core, commits, confState } = this.#deps;
     const saved = this.#writer.saved.record;
     let { owner, record } = this.#current;
     if (commits.queuedIndex > EMPTY_STATE_INDEX && membersOf(confState).has(core.id)) {
@@ -94,17 +94,17 @@ export class Identity {
     if (lacksId && this.record.marks[peer]?.hasGroupId === true) return false;
     this.foreignPeers.delete(peer);
     if (!this.trusts(peer, report)) return true;
-    const ownMark = theirs.marks[this.#ports.core.id];
+    const ownMark = theirs.marks[this.#deps.core.id];
     if (ownMark !== undefined) this.#checkOwnMark(peer, ownMark);
-    if (this.#ports.state !== "running") return false;
+    if (this.#deps.state !== "running") return false;
     let record = mergeMembers(this.record, theirs);
     if (this.isPersistent) record = adoptGroupId(record, theirs);
-    if (this.#ports.confState.voters.length === 0) {
+    if (this.#deps.confState.voters.length === 0) {
       record = { founders: theirs.founders, ...record };
     }
     this.#proposer.saved(peer, theirs, term);
     this.#update({ record });
-    if (record.proposal !== undefined) this.#ports.reports.push();
+    if (record.proposal !== undefined) this.#deps.reports.push();
     return true;
   }
 
@@ -114,7 +114,7 @@ export class Identity {
    */
   trusts(peer: NodeId, { record }: PeerReport): boolean {
     if (record.groupId !== undefined && record.groupId === this.record.groupId) return true;
-    const { confState, leader, lastIndex } = this.#ports.core.status();
+    const { confState, leader, lastIndex } = this.#deps.core.status();
     const voters = [leader, ...confState.voters, ...confState.votersOutgoing];
     return lastIndex <= EMPTY_STATE_INDEX || voters.includes(peer);
   }
@@ -131,22 +131,22 @@ export class Identity {
     const [before, after] = [this.#current, { ...this.#current, ...change }];
     if (!isDeepStrictEqual(before, after)) {
       this.#current = after;
-      if (isUrgentChange(before, after)) this.#ports.reports.push();
+      if (isUrgentChange(before, after)) this.#deps.reports.push();
     }
     this.#writer.saveIfDue(this.#current);
   }
 
   /** Stops this member if its store is below the mark that a peer has for it. */
   #checkOwnMark(peer: NodeId, mark: HighWaterMark): void {
-    const { id, term, vote, lastIndex } = this.#ports.core.status();
+    const { id, term, vote, lastIndex } = this.#deps.core.status();
     const known = `member ${peer} knows that it had`;
     const isEmpty = lastIndex <= EMPTY_STATE_INDEX;
     if (!isEmpty && mark.hasGroupId && this.isPersistent && this.record.groupId === undefined) {
-      this.#ports.fail(wrongStore(id, `its store has no group id, but ${known} one`));
+      this.#deps.fail(wrongStore(id, `its store has no group id, but ${known} one`));
     } else if (mark.index > lastIndex) {
       // Persist a commit index beyond the log, so that the next start fails with `log-lost` even if the store cannot save metadata.
       const commit = logIndex(mark.index);
-      this.#ports.writer.write(hardStateWrite(id, { term, vote, commit }), true);
+      this.#deps.writer.write(hardStateWrite(id, { term, vote, commit }), true);
       const found = isEmpty ? "is empty" : `ends at entry ${lastIndex}`;
       this.#stopPermanently(`its log ${found}, but ${known} entry ${mark.index}`);
     } else if (mark.term > term) {
@@ -155,21 +155,21 @@ export class Identity {
   }
 
   #stopMisplaced(peer: NodeId, { record }: PeerReport, mismatch: string): void {
-    const { id } = this.#ports.core;
+    const { id } = this.#deps.core;
     if (this.#hasStartedEmpty && id in record.marks) {
       this.#stopPermanently(
         `it began a new group on an empty store, but member ${peer} has the old one`,
       );
     } else {
-      this.#ports.fail(wrongStore(id, `member ${peer} is in another group (${mismatch})`));
+      this.#deps.fail(wrongStore(id, `member ${peer} is in another group (${mismatch})`));
     }
   }
 
   // Stops this member and persists the reason, because after a restart it might reach only peers that are unaware of the loss.
   #stopPermanently(loss: string): void {
-    const { id } = this.#ports.core;
+    const { id } = this.#deps.core;
     this.#current = { ...this.#current, owner: id, loss };
-    this.#ports.fail(logLost(id, loss));
+    this.#deps.fail(logLost(id, loss));
   }
 }
 

@@ -17,7 +17,7 @@ interface AddressBookMessage {
 }
 
 /** Dependencies of an {@link AddressExchange}. */
-export interface ExchangePorts {
+export interface ExchangeDependencies {
   readonly dial: (peer: NodeId, address: Address, options: DialOptions) => Promise<PeerConnection>;
   readonly clock: Clock;
   /** Called when the book may have changed. */
@@ -29,16 +29,16 @@ export class AddressExchange {
   readonly #book: AddressBook;
   /** Reported addresses that differ from those in the book. */
   readonly #unverified: AddressBook;
-  readonly #ports: ExchangePorts;
+  readonly #deps: ExchangeDependencies;
   /** Abort controllers of the running exchanges. */
   readonly #running = new Set<AbortController>();
   readonly #dialled = new Set<string>();
   #isClosed = false;
 
-  constructor(book: AddressBook, ports: ExchangePorts) {
+  constructor(book: AddressBook, deps: ExchangeDependencies) {
     this.#book = book;
     this.#unverified = createAddressBook(book.id);
-    this.#ports = ports;
+    this.#deps = deps;
   }
 
   /** Starts an exchange with every member in the book, or just with `only`. */
@@ -80,7 +80,7 @@ export class AddressExchange {
     if (this.#dialled.has(key)) return;
     this.#dialled.add(key);
     const dial = (signal: AbortSignal): Promise<PeerConnection> =>
-      this.#ports.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
+      this.#deps.dial(peer, address, { protocol: ADDRESS_PROTOCOL, signal });
     void this.#run(dial, async (connection) => {
       await this.#send(connection, peer);
       await this.#receive(connection);
@@ -89,17 +89,17 @@ export class AddressExchange {
 
   async #run(
     open: (signal: AbortSignal) => Promise<PeerConnection>,
-    talk: (connection: PeerConnection) => Promise<unknown>,
+    exchange: (connection: PeerConnection) => Promise<unknown>,
   ): Promise<void> {
     const controller = new AbortController();
     const { signal } = controller;
     if (this.#isClosed) controller.abort();
-    const cancel = this.#ports.clock.setTimer(DIAL_TIMEOUT_MS, () => controller.abort());
+    const cancel = this.#deps.clock.setTimer(DIAL_TIMEOUT_MS, () => controller.abort());
     this.#running.add(controller);
     let connection: PeerConnection | undefined;
     try {
       connection = await open(signal);
-      await orAborted(talk(connection), signal);
+      await orAborted(exchange(connection), signal);
       await orAborted(connection.close(), signal);
     } catch {
       // The member is down or has no book. Later dials start other exchanges.
@@ -110,8 +110,12 @@ export class AddressExchange {
   }
 
   #send(connection: PeerConnection, to: number): Promise<void> {
-    const page: AddressBookMessage = { from: this.#book.id, to, addresses: this.#book.entries() };
-    return connection.send(new TextEncoder().encode(JSON.stringify(page)));
+    const message: AddressBookMessage = {
+      from: this.#book.id,
+      to,
+      addresses: this.#book.entries(),
+    };
+    return connection.send(new TextEncoder().encode(JSON.stringify(message)));
   }
 
   /** Receives a peer's address book, and resolves to the sender's ID. */
@@ -127,7 +131,7 @@ export class AddressExchange {
         if (id === from && id !== book.id) book.set(id, address);
         else this.suggest(id, address);
       }
-      this.#ports.onReceived();
+      this.#deps.onReceived();
       return from;
     }
     throw malformed("expected addresses for this member");

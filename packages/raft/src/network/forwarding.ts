@@ -1,6 +1,6 @@
 import type { NodeId } from "@waggle/raft-core";
 import { FORWARD_PROTOCOL, type PeerConnection } from "./connection.ts";
-import { dialPeer, firstFrame, type LinkPorts } from "./peer-link.ts";
+import { dialPeer, firstFrame, type LinkDependencies } from "./peer-link.ts";
 import { PROPOSAL_BYTES_MAX } from "../limits.ts";
 import { encodeMessages, getU64, malformed, setU64, splitFrame, viewOf } from "./frames.ts";
 
@@ -29,12 +29,12 @@ export type ForwardResponse = number | "not-leader" | "overloaded";
 export type ProposalHandler = (
   data: Uint8Array,
   term: number,
-  onAnswer: (answer: ForwardResponse) => void,
+  onAnswer: (response: ForwardResponse) => void,
 ) => void;
 
 const READY = 1;
 const HEADER_BYTES = 16;
-const ANSWER_BYTES = 17;
+const RESPONSE_BYTES = 17;
 const APPENDED = 1;
 const NOT_LEADER = 2;
 const OVERLOADED = 3;
@@ -49,31 +49,31 @@ export async function serveForwarding(
   for (let next = await frames.next(); next.done !== true; next = await frames.next()) {
     const { term, firstId, proposals } = decodeRequest(next.value);
     for (const [at, data] of proposals.entries()) {
-      offer(data, term, (answer) => {
-        connection.send(encodeAnswer(firstId + at, answer)).catch(() => connection.destroy());
+      offer(data, term, (response) => {
+        connection.send(encodeResponse(firstId + at, response)).catch(() => connection.destroy());
       });
     }
   }
 }
 
 /** Dependencies of a {@link ForwardLink}. */
-export interface ForwardLinkPorts extends Pick<LinkPorts, "options" | "reports"> {
+export interface ForwardLinkDependencies extends Pick<LinkDependencies, "options" | "reports"> {
   readonly onReady: () => void;
-  readonly onAnswer: (id: number, answer: ForwardResponse) => void;
+  readonly onAnswer: (id: number, response: ForwardResponse) => void;
 }
 
 /** A connection for forwarding proposals to a leader. It never reconnects or retries. */
 export class ForwardLink {
-  readonly #ports: ForwardLinkPorts;
+  readonly #deps: ForwardLinkDependencies;
   readonly #stop = new AbortController();
   #connection: PeerConnection | undefined;
   #isReady = false;
   #failure: { readonly cause: unknown; readonly atMs: number } | undefined;
 
-  constructor(leader: NodeId, ports: ForwardLinkPorts) {
-    this.#ports = ports;
+  constructor(leader: NodeId, deps: ForwardLinkDependencies) {
+    this.#deps = deps;
     this.#run(leader).catch((cause: unknown) => {
-      this.#failure = { cause, atMs: ports.options.clock.now() };
+      this.#failure = { cause, atMs: deps.options.clock.now() };
       this.destroy();
     });
   }
@@ -103,23 +103,23 @@ export class ForwardLink {
 
   #becomeReady(): void {
     this.#isReady = true;
-    this.#ports.onReady();
+    this.#deps.onReady();
   }
 
   async #run(leader: NodeId): Promise<never> {
     const stop = this.#stop.signal;
-    const connection = await dialPeer(this.#ports, leader, { protocol: FORWARD_PROTOCOL, stop });
+    const connection = await dialPeer(this.#deps, leader, { protocol: FORWARD_PROTOCOL, stop });
     this.#connection = connection;
     stop.throwIfAborted();
     const frames = connection.frames[Symbol.asyncIterator]();
     // A member of an earlier release closes the connection instead.
-    const first = await firstFrame(connection, frames, this.#ports.options.clock);
+    const first = await firstFrame(connection, frames, this.#deps.options.clock);
     if (first.done === true || first.value[0] !== READY) throw malformed("expected a ready frame");
     this.#becomeReady();
     for (;;) {
       const next = await frames.next();
       if (next.done === true) throw new Error("the leader closed the connection");
-      this.#ports.onAnswer(...decodeAnswer(next.value));
+      this.#deps.onAnswer(...decodeResponse(next.value));
     }
   }
 }
@@ -141,17 +141,17 @@ function decodeRequest(frame: Uint8Array): ForwardRequest {
   return { term: getU64(viewOf(header), 0), firstId: getU64(viewOf(header), 8), proposals };
 }
 
-function encodeAnswer(id: number, answer: ForwardResponse): Uint8Array {
-  const frame = new Uint8Array(ANSWER_BYTES);
-  const isAppended = typeof answer === "number";
-  frame[0] = isAppended ? APPENDED : answer === "overloaded" ? OVERLOADED : NOT_LEADER;
+function encodeResponse(id: number, response: ForwardResponse): Uint8Array {
+  const frame = new Uint8Array(RESPONSE_BYTES);
+  const isAppended = typeof response === "number";
+  frame[0] = isAppended ? APPENDED : response === "overloaded" ? OVERLOADED : NOT_LEADER;
   setU64(viewOf(frame), 1, id);
-  if (isAppended) setU64(viewOf(frame), 9, answer);
+  if (isAppended) setU64(viewOf(frame), 9, response);
   return frame;
 }
 
-function decodeAnswer(frame: Uint8Array): readonly [id: number, answer: ForwardResponse] {
-  if (frame.byteLength === ANSWER_BYTES) {
+function decodeResponse(frame: Uint8Array): readonly [id: number, answer: ForwardResponse] {
+  if (frame.byteLength === RESPONSE_BYTES) {
     const id = getU64(viewOf(frame), 1);
     if (frame[0] === APPENDED) return [id, getU64(viewOf(frame), 9)];
     if (frame[0] === NOT_LEADER) return [id, "not-leader"];

@@ -24,9 +24,9 @@ const HELLO_BYTES = 17;
 const HELLO_VERSION = 1;
 const HELLO_VERSION_WITH_GROUP = 2;
 const LENGTH_BYTES = 4;
-const VERDICT_BYTES = 9;
-const VERDICT_NO_MEMBER = 1;
-const VERDICT_REMOVED = 2;
+const NOTICE_BYTES = 9;
+const NOTICE_NON_MEMBER = 1;
+const NOTICE_REMOVED = 2;
 const U32 = 0x1_0000_0000;
 
 export function encodeHello({ from, to, groupId }: Hello): Uint8Array {
@@ -102,16 +102,16 @@ export interface NonMemberNotice {
 }
 
 export function encodeNonMemberNotice({ index, wasRemoved }: NonMemberNotice): Uint8Array {
-  const frame = new Uint8Array(VERDICT_BYTES);
-  frame[0] = wasRemoved ? VERDICT_REMOVED : VERDICT_NO_MEMBER;
+  const frame = new Uint8Array(NOTICE_BYTES);
+  frame[0] = wasRemoved ? NOTICE_REMOVED : NOTICE_NON_MEMBER;
   setU64(viewOf(frame), 1, index);
   return frame;
 }
 
 /** @throws RaftNodeError `protocol`. */
 export function decodeNonMemberNotice(frame: Uint8Array): NonMemberNotice {
-  const wasRemoved = frame[0] === VERDICT_REMOVED;
-  if (frame.byteLength !== VERDICT_BYTES || !(wasRemoved || frame[0] === VERDICT_NO_MEMBER)) {
+  const wasRemoved = frame[0] === NOTICE_REMOVED;
+  if (frame.byteLength !== NOTICE_BYTES || !(wasRemoved || frame[0] === NOTICE_NON_MEMBER)) {
     throw malformed("invalid verdict");
   }
   return { index: getU64(viewOf(frame), 1) as LogIndex, wasRemoved };

@@ -16,7 +16,7 @@ import type { Hello, NonMemberNotice } from "./frames.ts";
 import { type MemberService, serveMemberRequest } from "./member-requests.ts";
 import { firstFrame } from "./peer-link.ts";
 import { type PeerReport, type ReportExchange, unwrapReport } from "./report.ts";
-import { SnapshotReceiver, type SnapshotReceiverPorts } from "./snapshot-receiver.ts";
+import { SnapshotReceiver, type SnapshotReceiverDependencies } from "./snapshot-receiver.ts";
 
 /** The messages of one frame and their connection. */
 export interface InboundFrame {
@@ -26,7 +26,7 @@ export interface InboundFrame {
 }
 
 /** Handlers for received data. */
-export interface InboundPorts {
+export interface InboundDependencies {
   readonly options: Pick<
     ResolvedOptions,
     "id" | "formerIds" | "clock" | "logger" | "limits" | "recorder"
@@ -37,7 +37,7 @@ export interface InboundPorts {
   readonly nonMemberNoticeFor: (peer: NodeId) => NonMemberNotice | undefined;
   readonly reports: ReportExchange;
   readonly offer: ProposalHandler;
-  readonly snapshots: SnapshotReceiverPorts["snapshots"];
+  readonly snapshots: SnapshotReceiverDependencies["snapshots"];
 }
 
 /** A peer with a connection for messages. */
@@ -49,25 +49,25 @@ interface MessagePeer {
   /** Whether its last frame was handled. */
   isAdmitted: boolean;
   /** Index of the last non-member notice that was sent to it. */
-  verdictIndex: number;
-  isSendingVerdict: boolean;
+  noticeIndex: number;
+  isSendingNotice: boolean;
 }
 
 /** Handles inbound connections. */
 export class Inbound {
-  readonly #ports: InboundPorts;
+  readonly #deps: InboundDependencies;
   /** Oldest first, with the node id from the hello frame. */
   readonly #connections = new Map<PeerConnection, NodeId | undefined>();
   readonly #messagePeers = new Set<MessagePeer>();
   readonly #receiver: SnapshotReceiver;
-  readonly #onMistake: (error: unknown) => void;
+  readonly #onContractViolation: (error: unknown) => void;
   #closed = false;
   #memberService: MemberService | undefined;
 
-  constructor(ports: InboundPorts) {
-    this.#ports = ports;
-    this.#onMistake = logOnce(ports.options.logger, "an inbound connection has a mistake");
-    this.#receiver = new SnapshotReceiver(ports);
+  constructor(deps: InboundDependencies) {
+    this.#deps = deps;
+    this.#onContractViolation = logOnce(deps.options.logger, "an inbound connection has a mistake");
+    this.#receiver = new SnapshotReceiver(deps);
   }
 
   /** Whether a peer waits for the response to a membership change. */
@@ -104,12 +104,12 @@ export class Inbound {
   async #serve(connection: PeerConnection, onSender?: (id: NodeId) => void): Promise<void> {
     try {
       const frames = connection.frames[Symbol.asyncIterator]();
-      const first = await firstFrame(connection, frames, this.#ports.options.clock);
+      const first = await firstFrame(connection, frames, this.#deps.options.clock);
       if (first.done !== true) {
         const hello = decodeHello(first.value);
         this.#checkMember(connection, hello.from);
         this.#evictOldestConnection(connection, hello.from);
-        if (this.#ports.options.formerIds.includes(hello.to)) {
+        if (this.#deps.options.formerIds.includes(hello.to)) {
           await this.#dismiss(connection, hello.from);
         } else {
           this.#checkTarget(hello);
@@ -119,8 +119,8 @@ export class Inbound {
       }
       await connection.close();
     } catch (error) {
-      if (isCode(error, "invalid-argument")) this.#onMistake(error);
-      this.#ports.options.logger.debug("an inbound connection failed", { error });
+      if (isCode(error, "invalid-argument")) this.#onContractViolation(error);
+      this.#deps.options.logger.debug("an inbound connection failed", { error });
       connection.destroy();
     }
   }
@@ -129,7 +129,7 @@ export class Inbound {
     try {
       connection.checkMember?.(from);
     } catch (error) {
-      this.#ports.options.logger.warn("refused a peer that is not the member it names", { error });
+      this.#deps.options.logger.warn("refused a peer that is not the member it names", { error });
       throw error;
     }
   }
@@ -142,8 +142,8 @@ export class Inbound {
   }
 
   #checkTarget({ to, groupId }: Hello): void {
-    const { id } = this.#ports.options;
-    if (groupId !== undefined && groupId !== (this.#ports.reports.groupId ?? groupId)) {
+    const { id } = this.#deps.options;
+    if (groupId !== undefined && groupId !== (this.#deps.reports.groupId ?? groupId)) {
       throw protocolError("the peer belongs to another group");
     }
     if (to !== id)
@@ -154,9 +154,9 @@ export class Inbound {
 
   // Turns away a peer from a group that this node formerly belonged to. None of its messages may reach the current group.
   async #dismiss(connection: PeerConnection, from: NodeId): Promise<void> {
-    const verdict = this.#ports.nonMemberNoticeFor(from);
-    if (verdict === undefined || connection.protocol !== RAFT_PROTOCOL) return;
-    await connection.send(encodeNonMemberNotice({ ...verdict, wasRemoved: true }));
+    const notice = this.#deps.nonMemberNoticeFor(from);
+    if (notice === undefined || connection.protocol !== RAFT_PROTOCOL) return;
+    await connection.send(encodeNonMemberNotice({ ...notice, wasRemoved: true }));
   }
 
   async #read(
@@ -174,16 +174,16 @@ export class Inbound {
       case FORWARD_PROTOCOL:
         await serveForwarding(connection, frames, (data, term, onAnswer) => {
           // A removed member would never see the result.
-          if (this.#ports.nonMemberNoticeFor(from) === undefined)
-            this.#ports.offer(data, term, onAnswer);
+          if (this.#deps.nonMemberNoticeFor(from) === undefined)
+            this.#deps.offer(data, term, onAnswer);
           else onAnswer("not-leader");
         });
         return;
       case MEMBERS_PROTOCOL: {
         // A removed member may not change the membership.
-        if (this.#memberService === undefined || this.#ports.nonMemberNoticeFor(from) !== undefined)
+        if (this.#memberService === undefined || this.#deps.nonMemberNoticeFor(from) !== undefined)
           return;
-        const { clock } = this.#ports.options;
+        const { clock } = this.#deps.options;
         await serveMemberRequest(
           connection,
           () => firstFrame(connection, frames, clock),
@@ -205,8 +205,8 @@ export class Inbound {
       from,
       connection,
       isAdmitted: false,
-      verdictIndex: 0,
-      isSendingVerdict: false,
+      noticeIndex: 0,
+      isSendingNotice: false,
     };
     this.#messagePeers.add(caller);
     try {
@@ -218,11 +218,11 @@ export class Inbound {
         this.#admit(caller, report);
         // Respond with this node's report on the same connection: this node may never dial the peer, or may have a different address for its id.
         if (caller.report !== undefined && !(wasAdmitted && caller.isAdmitted)) {
-          await connection.send(this.#ports.reports.current);
+          await connection.send(this.#deps.reports.current);
         }
         if (!caller.isAdmitted) continue;
         const messages = report === undefined ? all : all.slice(1);
-        await this.#ports.onMessages({ from, messages, byteLength: next.value.byteLength });
+        await this.#deps.onMessages({ from, messages, byteLength: next.value.byteLength });
         this.#notifyIfNonMember(caller);
       }
     } finally {
@@ -232,7 +232,7 @@ export class Inbound {
 
   // Decides whether to accept a peer's messages. A rejected peer stays connected until it has received this node's report, and then disconnects.
   #admit(caller: MessagePeer, report: PeerReport | undefined): void {
-    const { reports } = this.#ports;
+    const { reports } = this.#deps;
     caller.report = report ?? caller.report;
     if (report !== undefined || !caller.isAdmitted) {
       caller.isAdmitted = reports.receive(caller.from, caller.report);
@@ -244,21 +244,21 @@ export class Inbound {
   // Notifies a peer if it is not a member. Its messages are still handled, because it may be a new leader whose addition is not yet known here. A peer that disconnects on this notice thus still delivers one frame per connection.
   #notifyIfNonMember(caller: MessagePeer): void {
     if (!caller.isAdmitted) return;
-    const verdict = this.#ports.nonMemberNoticeFor(caller.from);
-    if (verdict === undefined || verdict.index <= caller.verdictIndex || caller.isSendingVerdict)
+    const notice = this.#deps.nonMemberNoticeFor(caller.from);
+    if (notice === undefined || notice.index <= caller.noticeIndex || caller.isSendingNotice)
       return;
-    void this.#sendVerdict(caller, verdict);
+    void this.#sendNotice(caller, notice);
   }
 
-  async #sendVerdict(caller: MessagePeer, verdict: NonMemberNotice): Promise<void> {
-    caller.verdictIndex = verdict.index;
-    caller.isSendingVerdict = true;
+  async #sendNotice(caller: MessagePeer, notice: NonMemberNotice): Promise<void> {
+    caller.noticeIndex = notice.index;
+    caller.isSendingNotice = true;
     try {
-      await caller.connection.send(encodeNonMemberNotice(verdict));
+      await caller.connection.send(encodeNonMemberNotice(notice));
     } catch (error) {
-      this.#ports.options.logger.debug("could not inform a removed member", { error });
+      this.#deps.options.logger.debug("could not inform a removed member", { error });
     }
-    caller.isSendingVerdict = false;
+    caller.isSendingNotice = false;
   }
 }
 

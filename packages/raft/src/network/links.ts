@@ -1,4 +1,4 @@
-import { type LinkPorts, PeerLink } from "./peer-link.ts";
+import { type LinkDependencies, PeerLink } from "./peer-link.ts";
 import type { Message, NodeId } from "@waggle/raft-core";
 import { CommitCoalescer } from "./commit-coalescer.ts";
 import { type Lane, laneOf } from "./lanes.ts";
@@ -8,14 +8,14 @@ type PeerLanes = Readonly<Record<Lane, PeerLink>>;
 /** Outgoing connections: one link per peer and lane (`bulk` for entries, `prompt` for latency-sensitive messages). A link connects when it has a message to send. */
 export class PeerLinks {
   readonly coalescer: CommitCoalescer;
-  readonly #ports: LinkPorts;
+  readonly #deps: LinkDependencies;
   readonly #links = new Map<NodeId, PeerLanes>();
   /** Links to former members that still send queued messages. */
   readonly #closing = new Set<PeerLink>();
 
-  constructor(ports: LinkPorts) {
-    this.#ports = ports;
-    this.coalescer = new CommitCoalescer(ports.options.clock, (message) => {
+  constructor(deps: LinkDependencies) {
+    this.#deps = deps;
+    this.coalescer = new CommitCoalescer(deps.options.clock, (message) => {
       this.#linksTo(message.to)[laneOf(message)].send(message);
     });
   }
@@ -76,8 +76,8 @@ export class PeerLinks {
     const known = this.#links.get(peer);
     if (known !== undefined) return known;
     const links = {
-      bulk: new PeerLink(peer, this.#ports),
-      prompt: new PeerLink(peer, this.#ports),
+      bulk: new PeerLink(peer, this.#deps),
+      prompt: new PeerLink(peer, this.#deps),
     };
     this.#links.set(peer, links);
     return links;

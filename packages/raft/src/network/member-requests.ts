@@ -35,7 +35,7 @@ export interface MemberResult {
 /** Runs a request on the leader. */
 export type MemberService = (request: MemberRequest, signal: AbortSignal) => Promise<MemberResult>;
 
-type Answer =
+type MemberResponse =
   | MemberResult
   | {
       readonly error: Pick<
@@ -64,12 +64,12 @@ export async function serveMemberRequest(
   const request = checkedCall({ ...(decodeJson(json) as object), context } as MemberRequest);
   const caller = new AbortController();
   void Promise.allSettled([connection.closed]).then(() => caller.abort());
-  const answer = await serve(request, caller.signal).catch((error: unknown): Answer => {
+  const response = await serve(request, caller.signal).catch((error: unknown): MemberResponse => {
     if (!isRaftNodeError(error)) throw error;
     const { code, message, outcome, leader, place, progress } = error;
     return { error: { code, message, outcome, leader, place, progress } };
   });
-  await connection.send(encodeJson(answer));
+  await connection.send(encodeJson(response));
 }
 
 /** Forwards a membership change, after the ready frame. Returns the leader's error if it sent one, and throws if there was no response. */
@@ -81,7 +81,7 @@ export async function sendMemberRequest(
   await connection.send(encodeMessages([encodeJson(request), context]));
   const next = await frames.next();
   if (next.done === true) throw malformed("expected an answer");
-  const answer = decodeJson(next.value) as Answer;
-  if ("confState" in answer) return answer;
-  return new RaftNodeError(answer.error.code, answer.error.message, answer.error);
+  const response = decodeJson(next.value) as MemberResponse;
+  if ("confState" in response) return response;
+  return new RaftNodeError(response.error.code, response.error.message, response.error);
 }

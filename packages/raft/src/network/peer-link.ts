@@ -24,13 +24,13 @@ import {
 import { decodeReport, type ReportExchange, wrapReport } from "./report.ts";
 
 /** Dependencies of a link. */
-export interface LinkPorts {
+export interface LinkDependencies {
   readonly options: Pick<ResolvedOptions, "id" | "dial" | "clock" | "random" | "logger">;
   readonly reports?: ReportExchange | undefined;
   /** Messages to the peer were lost. */
   readonly onUnreachable: (peer: NodeId) => void;
   /** The peer reports that this node is not a member. */
-  readonly onNonMemberNotice: (peer: NodeId, verdict: NonMemberNotice) => void;
+  readonly onNonMemberNotice: (peer: NodeId, notice: NonMemberNotice) => void;
 }
 
 /**
@@ -38,26 +38,26 @@ export interface LinkPorts {
  * `stop`, because a peer that is down is dialled repeatedly.
  */
 export async function dialPeer(
-  { options, reports }: Pick<LinkPorts, "options" | "reports">,
+  { options, reports }: Pick<LinkDependencies, "options" | "reports">,
   peer: NodeId,
   { protocol, stop }: { readonly protocol: string; readonly stop: AbortSignal },
 ): Promise<PeerConnection> {
-  const over = new AbortController();
+  const controller = new AbortController();
   const giveUp = (): void => {
-    over.abort(new RaftNodeError("timeout", "the dial timed out, or the node stopped"));
+    controller.abort(new RaftNodeError("timeout", "the dial timed out, or the node stopped"));
   };
   const cancel = options.clock.setTimer(DIAL_TIMEOUT_MS, giveUp);
   if (stop.aborted) giveUp();
   else stop.addEventListener("abort", giveUp, { once: true });
   try {
     const connection = await dialUntil(
-      options.dial(peer, protocol, { signal: over.signal }),
-      over.signal,
+      options.dial(peer, protocol, { signal: controller.signal }),
+      controller.signal,
     );
     try {
       const groupId = protocol === RAFT_PROTOCOL ? undefined : reports?.groupIdFor(peer);
       await connection.send(encodeHello({ from: options.id, to: peer, groupId }));
-      over.signal.throwIfAborted();
+      controller.signal.throwIfAborted();
       return connection;
     } catch (error) {
       connection.destroy();
@@ -86,7 +86,7 @@ function dialUntil(dialing: Promise<PeerConnection>, signal: AbortSignal): Promi
  */
 export class PeerLink {
   readonly peer: NodeId;
-  readonly #ports: LinkPorts;
+  readonly #deps: LinkDependencies;
   readonly #stop = new AbortController();
   readonly #encoder = createMessageEncoder();
   #queue: Uint8Array[] = [];
@@ -100,9 +100,9 @@ export class PeerLink {
   #redialAt = -Infinity;
   #closing = false;
 
-  constructor(peer: NodeId, ports: LinkPorts) {
+  constructor(peer: NodeId, deps: LinkDependencies) {
     this.peer = peer;
-    this.#ports = ports;
+    this.#deps = deps;
   }
 
   get queuedBytes(): number {
@@ -114,7 +114,7 @@ export class PeerLink {
   }
 
   send(message: Message): void {
-    if (this.#closing || this.#waits) return;
+    if (this.#closing || this.#isBackingOff) return;
     const full = this.#queuedBytes + encodedMessageSize(message) > OUTBOUND_BYTES_MAX;
     if (full && this.#queue.length > 0) return;
     const bytes = this.#encoder.encode(message);
@@ -125,7 +125,7 @@ export class PeerLink {
 
   /** Sends a frame without messages. The peer answers only if it does not count this node as a member. */
   probeMembership(): void {
-    if (this.#closing || this.#waits) return;
+    if (this.#closing || this.#isBackingOff) return;
     this.#isProbeDue = true;
     this.#running ??= this.#run();
   }
@@ -169,26 +169,26 @@ export class PeerLink {
 
   async #connect(): Promise<PeerConnection> {
     const target = { protocol: RAFT_PROTOCOL, stop: this.#stop.signal };
-    const connection = await dialPeer(this.#ports, this.peer, target);
+    const connection = await dialPeer(this.#deps, this.peer, target);
     this.#connection = connection;
     this.#sentReport = undefined;
     this.#redialMs = REDIAL_MS_MIN;
     void Promise.allSettled([connection.closed]).then(() => {
       if (this.#connection !== connection) return;
       this.#connection = undefined;
-      if (!this.#closing) this.#ports.onUnreachable(this.peer);
+      if (!this.#closing) this.#deps.onUnreachable(this.peer);
     });
-    void this.#readAnswers(connection);
+    void this.#readResponses(connection);
     return connection;
   }
 
   // Reads the peer's responses. They are rare, but a closed connection is only detected while reading.
-  async #readAnswers(connection: PeerConnection): Promise<void> {
-    const { reports, onNonMemberNotice: onVerdict } = this.#ports;
+  async #readResponses(connection: PeerConnection): Promise<void> {
+    const { reports, onNonMemberNotice } = this.#deps;
     try {
       for await (const frame of connection.frames) {
         const report = decodeReport(frame);
-        if (report === undefined) onVerdict(this.peer, decodeNonMemberNotice(frame));
+        if (report === undefined) onNonMemberNotice(this.peer, decodeNonMemberNotice(frame));
         else if (reports?.receive(this.peer, report) === false) {
           // Another process has the peer's address. The next dial may find a corrected one.
           this.#redialAt = this.#now() + REFUSED_REDIAL_MS;
@@ -208,7 +208,7 @@ export class PeerLink {
     this.#isProbeDue = false;
     this.#connection?.destroy();
     this.#connection = undefined;
-    const { options, onUnreachable } = this.#ports;
+    const { options, onUnreachable } = this.#deps;
     const jitter = 0.5 + options.random();
     this.#redialAt = this.#now() + this.#redialMs * jitter;
     this.#redialMs = Math.min(this.#redialMs * 2, REDIAL_MS_MAX);
@@ -227,9 +227,9 @@ export class PeerLink {
     }
     this.#queuedBytes -= bytes;
     const messages = this.#queue.splice(0, count);
-    const report = this.#ports.reports?.current;
+    const report = this.#deps.reports?.current;
     if (report !== undefined && report !== this.#sentReport) {
-      const ends = { from: this.#ports.options.id, to: this.peer };
+      const ends = { from: this.#deps.options.id, to: this.peer };
       messages.unshift(this.#encoder.encode(wrapReport(ends, report)));
       this.#sentReport = report;
     }
@@ -237,12 +237,12 @@ export class PeerLink {
   }
 
   /** Not connected, and the next dial is not due yet. */
-  get #waits(): boolean {
+  get #isBackingOff(): boolean {
     return this.#connection === undefined && this.#now() < this.#redialAt;
   }
 
   #now(): number {
-    return this.#ports.options.clock.now();
+    return this.#deps.options.clock.now();
   }
 }
 

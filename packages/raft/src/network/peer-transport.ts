@@ -72,7 +72,7 @@ export function createPeerTransport(
     async listen(onConnection) {
       listener = await options.transport.listen({
         address: options.listen,
-        onConnection: (connection) => onConnection(bound(options, connection)),
+        onConnection: (connection) => onConnection(withMemberCheck(options, connection)),
       });
     },
     async close() {
@@ -83,21 +83,24 @@ export function createPeerTransport(
   };
 }
 
-type Connecting = Pick<PeerTransportOptions, "transport" | "certificateName">;
+type ConnectionOptions = Pick<PeerTransportOptions, "transport" | "certificateName">;
 
-function bound({ certificateName }: Connecting, connection: Connection): PeerConnection {
+function withMemberCheck(
+  { certificateName }: ConnectionOptions,
+  connection: Connection,
+): PeerConnection {
   return certificateName === undefined
     ? connection
     : withCertificateCheck(connection, certificateName);
 }
 
 async function dialMember(
-  options: Connecting,
+  options: ConnectionOptions,
   peer: NodeId,
   address: Address,
   call: DialOptions,
 ): Promise<PeerConnection> {
-  const connection = bound(options, await options.transport.dial(address, call));
+  const connection = withMemberCheck(options, await options.transport.dial(address, call));
   try {
     connection.checkMember?.(peer);
     return connection;

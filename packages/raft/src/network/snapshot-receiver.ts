@@ -16,7 +16,7 @@ import {
 import { StallTimer } from "./stall-timer.ts";
 
 /** Dependencies for receiving snapshots. */
-export interface SnapshotReceiverPorts {
+export interface SnapshotReceiverDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "logger" | "limits" | "recorder">;
   readonly snapshots: {
     /**
@@ -59,18 +59,18 @@ interface Source {
  * ```
  */
 export class SnapshotReceiver {
-  readonly #ports: SnapshotReceiverPorts;
+  readonly #deps: SnapshotReceiverDependencies;
   #current: Transfer | undefined;
   #cancelDiscard: () => void = () => undefined;
   #closed = false;
 
-  constructor(ports: SnapshotReceiverPorts) {
-    this.#ports = ports;
+  constructor(deps: SnapshotReceiverDependencies) {
+    this.#deps = deps;
   }
 
   /** Serves one connection after its hello frame. @throws any error that ends it. */
   async serve(connection: PeerConnection, frames: Frames, from: NodeId): Promise<void> {
-    const { clock, logger } = this.#ports.options;
+    const { clock, logger } = this.#deps.options;
     const stall = new StallTimer(clock, () => {
       connection.destroy();
     });
@@ -78,7 +78,7 @@ export class SnapshotReceiver {
       const offer = decodeSnapshotOffer(await nextFrame(frames));
       if (offer.message.from !== from)
         throw protocolError("the sender of the snapshot does not match the connection");
-      const reason = await this.#answer(offer, { connection, frames, stall });
+      const reason = await this.#handleOffer(offer, { connection, frames, stall });
       if (reason === undefined) {
         await connection.send(encodeSnapshotResponse({ type: "taken" }));
         return;
@@ -98,15 +98,15 @@ export class SnapshotReceiver {
     this.#cancelDiscard();
   }
 
-  async #answer(offer: SnapshotOffer, way: Source): Promise<SnapshotRefusal | undefined> {
-    const { snapshots, options } = this.#ports;
+  async #handleOffer(offer: SnapshotOffer, source: Source): Promise<SnapshotRefusal | undefined> {
+    const { snapshots, options } = this.#deps;
     if (offer.byteLength > options.limits.snapshotBytesMax) return "too-large";
-    const transfer = await this.#admit(offer.message, way.connection);
+    const transfer = await this.#admit(offer.message, source.connection);
     if (transfer === undefined) return "busy";
     try {
       const judgement = snapshots.check(offer.message);
       if (judgement !== "wanted") return judgement === "held" ? undefined : judgement;
-      return await this.#receive(offer, transfer, way);
+      return await this.#receive(offer, transfer, source);
     } catch (error) {
       const reason = refusalOf(error);
       if (reason === undefined) throw error;
@@ -124,8 +124,8 @@ export class SnapshotReceiver {
     connection: PeerConnection,
   ): Promise<Transfer | undefined> {
     for (let other = this.#current; other !== undefined; other = this.#current) {
-      const goesBefore = other.from === from || term > other.term;
-      if (!goesBefore || other.phase !== "receiving") return undefined;
+      const takesPrecedence = other.from === from || term > other.term;
+      if (!takesPrecedence || other.phase !== "receiving") return undefined;
       other.phase = "superseded";
       other.connection.destroy();
       await other.ended.promise;
@@ -142,10 +142,10 @@ export class SnapshotReceiver {
   ): Promise<SnapshotRefusal | undefined> {
     const { metadata } = message.snapshot;
     const identity = `${transfer.from}/${byteLength}`;
-    const stage = await this.#ports.snapshots.stage(metadata, identity);
+    const stage = await this.#deps.snapshots.stage(metadata, identity);
     this.#cancelDiscard();
     const offset = stage.byteLength;
-    const record = this.#ports.options.recorder.transfers.begin({
+    const record = this.#deps.options.recorder.transfers.begin({
       direction: "receiving",
       peer: transfer.from,
       index: metadata.index,
@@ -174,7 +174,7 @@ export class SnapshotReceiver {
     }
     transfer.phase = "installing";
     stall.restart();
-    if (!(await this.#ports.snapshots.accept(message, stage))) return "stale";
+    if (!(await this.#deps.snapshots.accept(message, stage))) return "stale";
     record.end("finished");
     return undefined;
   }
@@ -182,9 +182,9 @@ export class SnapshotReceiver {
   // Deletes the incomplete snapshot if its sender does not return.
   #discardLater(stage: SnapshotStage): void {
     if (this.#closed) return;
-    this.#cancelDiscard = this.#ports.options.clock.setTimer(SNAPSHOT_RESUME_MS, () => {
+    this.#cancelDiscard = this.#deps.options.clock.setTimer(SNAPSHOT_RESUME_MS, () => {
       stage.abort().catch((error: unknown) => {
-        this.#ports.options.logger.debug(
+        this.#deps.options.logger.debug(
           "could not delete an incomplete snapshot; it stays until the store is closed",
           { error },
         );

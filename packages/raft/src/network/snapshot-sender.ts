@@ -1,5 +1,5 @@
 import { protocolError } from "./frames.ts";
-import { dialPeer, type LinkPorts } from "./peer-link.ts";
+import { dialPeer, type LinkDependencies } from "./peer-link.ts";
 import type { NodeId, SnapshotMessage } from "@waggle/raft-core";
 import { type PeerConnection, SNAPSHOT_PROTOCOL } from "./connection.ts";
 import type { RaftStore, SnapshotReader } from "@waggle/raft-storage";
@@ -18,8 +18,8 @@ import {
 import { StallTimer } from "./stall-timer.ts";
 
 /** Dependencies for sending snapshots. */
-export interface SnapshotSenderPorts extends Pick<LinkPorts, "reports"> {
-  readonly options: LinkPorts["options"] & Pick<ResolvedOptions, "recorder">;
+export interface SnapshotSenderDependencies extends Pick<LinkDependencies, "reports"> {
+  readonly options: LinkDependencies["options"] & Pick<ResolvedOptions, "recorder">;
   readonly store: Pick<RaftStore, "openSnapshot">;
   readonly onDone: (peer: NodeId, outcome: "finished" | "failed") => void;
 }
@@ -36,14 +36,14 @@ interface Supervision {
  * refusal is reported with a delay, because Raft would retry immediately.
  */
 export class SnapshotSender {
-  readonly #ports: SnapshotSenderPorts;
+  readonly #deps: SnapshotSenderDependencies;
   readonly #stop = new AbortController();
   readonly #busy = new Set<NodeId>();
   /** Peers whose refusal is not yet reported to Raft, with a function that cancels the report. */
   readonly #delayedReports = new Map<NodeId, () => void>();
 
-  constructor(ports: SnapshotSenderPorts) {
-    this.#ports = ports;
+  constructor(deps: SnapshotSenderDependencies) {
+    this.#deps = deps;
   }
 
   get count(): number {
@@ -64,7 +64,7 @@ export class SnapshotSender {
   }
 
   async #send(message: SnapshotMessage): Promise<void> {
-    const { options, onDone } = this.#ports;
+    const { options, onDone } = this.#deps;
     const peer = message.to;
     // Not synchronously, because the caller is processing a Ready.
     await Promise.resolve();
@@ -85,7 +85,7 @@ export class SnapshotSender {
   }
 
   #reportLater(peer: NodeId): void {
-    const { options, onDone } = this.#ports;
+    const { options, onDone } = this.#deps;
     const cancel = options.clock.setTimer(SNAPSHOT_REFUSED_RETRY_MS, () => {
       this.#delayedReports.delete(peer);
       onDone(peer, "failed");
@@ -95,35 +95,35 @@ export class SnapshotSender {
 
   // Sends one snapshot, with a timeout so that a hung disk or peer cannot prevent the report to Raft.
   async #transfer(message: SnapshotMessage): Promise<"finished"> {
-    const over = new AbortController();
-    const stall = new StallTimer(this.#ports.options.clock, () => {
-      over.abort(new RaftNodeError("timeout", "the snapshot made no progress"));
+    const controller = new AbortController();
+    const stall = new StallTimer(this.#deps.options.clock, () => {
+      controller.abort(new RaftNodeError("timeout", "the snapshot made no progress"));
     });
-    const release = forwardAbort(this.#stop.signal, over);
+    const release = forwardAbort(this.#stop.signal, controller);
     try {
-      const { signal } = over;
+      const { signal } = controller;
       await orAborted(this.#readAndSend(message, { signal, stall }), signal);
       return "finished";
     } finally {
       release();
       stall.end();
-      over.abort();
+      controller.abort();
     }
   }
 
   async #readAndSend(message: SnapshotMessage, watch: Supervision): Promise<void> {
-    const reader = await this.#ports.store.openSnapshot();
+    const reader = await this.#deps.store.openSnapshot();
     if (reader === undefined)
       throw new RaftNodeError("stopped", "the store has no snapshot to send");
     try {
       const target = { protocol: SNAPSHOT_PROTOCOL, stop: watch.signal };
-      const connection = await dialPeer(this.#ports, message.to, target);
+      const connection = await dialPeer(this.#deps, message.to, target);
       const destroy = (): void => {
         connection.destroy();
       };
       watch.signal.addEventListener("abort", destroy, { once: true });
       try {
-        await this.#converse(connection, reader, { message, watch });
+        await this.#offerAndSend(connection, reader, { message, watch });
       } finally {
         destroy();
       }
@@ -132,7 +132,7 @@ export class SnapshotSender {
     }
   }
 
-  async #converse(
+  async #offerAndSend(
     connection: PeerConnection,
     reader: SnapshotReader,
     { message, watch }: { readonly message: SnapshotMessage; readonly watch: Supervision },
@@ -141,13 +141,13 @@ export class SnapshotSender {
     // sent.
     const snapshot = { ...message.snapshot, metadata: reader.metadata };
     const offer = { byteLength: reader.byteLength, message: { ...message, snapshot } };
-    const answers = connection.frames[Symbol.asyncIterator]();
+    const responses = connection.frames[Symbol.asyncIterator]();
     await connection.send(encodeSnapshotOffer(offer));
-    const offset = await nextAnswer(answers);
+    const offset = await readResponse(responses);
     if (offset === undefined) return;
     watch.stall.restart();
     watch.signal.throwIfAborted();
-    const record = this.#ports.options.recorder.transfers.begin({
+    const record = this.#deps.options.recorder.transfers.begin({
       direction: "sending",
       peer: message.to,
       index: reader.metadata.index,
@@ -156,13 +156,13 @@ export class SnapshotSender {
     });
     // The signal is aborted at the end of every transfer, so this records any unfinished one as failed.
     watch.signal.addEventListener("abort", () => record.end("failed"), { once: true });
-    const verdict = nextAnswer(answers).then((again) => {
+    const finalResponse = readResponse(responses).then((again) => {
       if (again !== undefined) throw protocolError("the peer requested the data twice");
     });
     const send = async (frame: Uint8Array): Promise<void> => {
       // If the peer refused and closed the connection, its response arrives before the close.
       await connection.send(frame).catch((error: unknown) =>
-        verdict.then(() => {
+        finalResponse.then(() => {
           throw error;
         }),
       );
@@ -174,9 +174,9 @@ export class SnapshotSender {
         record.moved(data.byteLength);
       });
       await send(encodeSnapshotDigest(crc));
-      await verdict;
+      await finalResponse;
     };
-    await Promise.race([sendAll(), verdict]);
+    await Promise.race([sendAll(), finalResponse]);
     record.end("finished");
   }
 }
@@ -185,8 +185,8 @@ export class SnapshotSender {
  * Returns the offset from which the peer wants data, or undefined if it has accepted the snapshot. @throws
  * RaftNodeError.
  */
-async function nextAnswer(answers: AsyncIterator<Uint8Array>): Promise<number | undefined> {
-  const next = await answers.next();
+async function readResponse(responses: AsyncIterator<Uint8Array>): Promise<number | undefined> {
+  const next = await responses.next();
   if (next.done === true) throw protocolError("the peer closed the connection during the snapshot");
   const answer = decodeSnapshotResponse(next.value);
   switch (answer.type) {

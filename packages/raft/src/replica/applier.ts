@@ -28,7 +28,7 @@ export interface AppliedBatch {
 }
 
 /** Dependencies of the applier. */
-export interface ApplierPorts {
+export interface ApplierDependencies {
   readonly options: Pick<
     ResolvedOptions,
     "applyTimeoutMs" | "clock" | "logger" | "recorder" | "soon"
@@ -48,7 +48,7 @@ type Job =
 /** Feeds the state machine independently of the main loop, so that a slow one does not delay heartbeats. */
 export class Applier {
   readonly hashes: StateHashes;
-  readonly #ports: ApplierPorts;
+  readonly #deps: ApplierDependencies;
   readonly #watchdog: Watchdog;
   #jobs: Job[] = [];
   #queuedBytes = 0;
@@ -56,16 +56,16 @@ export class Applier {
   #applied: LogIndex;
   #running: Promise<void> | undefined;
   #stopped = false;
-  #turnStartMs = 0;
+  #sliceStartMs = 0;
 
-  constructor(ports: ApplierPorts, applied: LogIndex) {
-    this.#ports = ports;
+  constructor(deps: ApplierDependencies, applied: LogIndex) {
+    this.#deps = deps;
     this.#applied = applied;
-    this.hashes = new StateHashes({ ...ports, logger: ports.options.logger });
-    this.#watchdog = new Watchdog(ports.options, {
-      timeoutMs: ports.options.applyTimeoutMs,
+    this.hashes = new StateHashes({ ...deps, logger: deps.options.logger });
+    this.#watchdog = new Watchdog(deps.options, {
+      timeoutMs: deps.options.applyTimeoutMs,
       onTimeout: (message) =>
-        ports.onFailed(new RaftNodeError("state-machine", message, { outcome: "unknown" })),
+        deps.onFailed(new RaftNodeError("state-machine", message, { outcome: "unknown" })),
     });
   }
 
@@ -124,7 +124,7 @@ export class Applier {
 
   async #run(): Promise<void> {
     await Promise.resolve();
-    this.#turnStartMs = this.#ports.options.clock.now();
+    this.#sliceStartMs = this.#deps.options.clock.now();
     try {
       for (let job = this.#jobs.shift(); job !== undefined; job = this.#jobs.shift()) {
         if (job.type === "entries") await this.#applyEntries(job);
@@ -133,7 +133,7 @@ export class Applier {
     } catch (error) {
       this.#stopped = true;
       this.#jobs = [];
-      this.#ports.onFailed(error);
+      this.#deps.onFailed(error);
     }
     this.#watchdog.end();
     this.#running = undefined;
@@ -165,14 +165,14 @@ export class Applier {
       return { index: entry.index, term: entry.term, data: entry.data, result };
     });
     const position = { index: last.index, term: last.term, confState };
-    this.#ports.onApplied({ results, position, dataBytes: bytesOf(entries) });
+    this.#deps.onApplied({ results, position, dataBytes: bytesOf(entries) });
   }
 
   async #feed(entries: readonly Entry[]): Promise<readonly unknown[]> {
-    const { options, stateMachine } = this.#ports;
-    if (options.clock.now() - this.#turnStartMs >= APPLY_SLICE_MS) {
+    const { options, stateMachine } = this.#deps;
+    if (options.clock.now() - this.#sliceStartMs >= APPLY_SLICE_MS) {
       await new Promise<void>((resolve) => options.soon(resolve));
-      this.#turnStartMs = options.clock.now();
+      this.#sliceStartMs = options.clock.now();
     }
     // Copies, because the log still sends these bytes to members that are behind.
     const batch = entries.map(({ index, data }) => ({ index, data: copyOf(data) }));
@@ -186,9 +186,9 @@ export class Applier {
   async #restore(metadata: SnapshotMetadata): Promise<void> {
     if (metadata.index <= this.#applied) return;
     this.#watchdog.begin("the state machine's restore");
-    const restored = await restoreNewest(this.#ports, metadata);
+    const restored = await restoreNewest(this.#deps, metadata);
     this.#applied = restored.index;
-    this.#ports.onRestored(restored);
+    this.#deps.onRestored(restored);
   }
 }
 
@@ -198,12 +198,12 @@ export class Applier {
  * @throws RaftNodeError `state-machine`, `storage`; RaftStoreError.
  */
 export async function restoreNewest(
-  ports: Pick<ApplierPorts, "stateMachine" | "store">,
+  deps: Pick<ApplierDependencies, "stateMachine" | "store">,
   metadata: SnapshotMetadata,
 ): Promise<SnapshotMetadata> {
   if (metadata.index === EMPTY_STATE_INDEX) return metadata;
-  return withSnapshot(ports.store, metadata.index, async (newest, chunks) => {
-    await ports.stateMachine.restore(newest.index, chunks);
+  return withSnapshot(deps.store, metadata.index, async (newest, chunks) => {
+    await deps.stateMachine.restore(newest.index, chunks);
     return newest;
   });
 }

@@ -20,7 +20,7 @@ export interface Attempt {
   readonly onOutcome: (outcome: AttemptOutcome) => void;
 }
 
-interface Recent extends Pick<AppliedResult, "index" | "term" | "result"> {
+interface RecentEntry extends Pick<AppliedResult, "index" | "term" | "result"> {
   readonly checksum: number;
 }
 
@@ -38,7 +38,7 @@ export class SubmitAttempts {
   /** Attempts with a known log position, keyed by {@link keyOf}. */
   readonly #placed = new Map<string, Attempt>();
   /** Entries applied since the oldest unanswered attempt, by index. An entry can arrive before the leader's response. */
-  readonly #recent = new Map<number, Recent>();
+  readonly #recent = new Map<number, RecentEntry>();
   #appliedTerm = 0;
 
   add(attempt: Attempt): void {

@@ -2,7 +2,7 @@ import type { ResolvedOptions } from "../options.ts";
 import { BATCH_DELAY_MS } from "../limits.ts";
 
 /** Dependencies of {@link BatchDelay}. */
-export interface BatchDelayPorts {
+export interface BatchDelayDependencies {
   readonly options: Pick<ResolvedOptions, "clock">;
   /** Called when the calls have waited long enough. */
   schedule(): void;
@@ -13,20 +13,20 @@ export interface BatchDelayPorts {
  * number of calls, so a busy member needs less CPU with few large ones. A slow batch delays the next one only briefly.
  */
 export class BatchDelay {
-  readonly #ports: BatchDelayPorts;
+  readonly #deps: BatchDelayDependencies;
   #isDue = false;
   #cancelTimer: (() => void) | undefined;
 
-  constructor(ports: BatchDelayPorts) {
-    this.#ports = ports;
+  constructor(deps: BatchDelayDependencies) {
+    this.#deps = deps;
   }
 
   /** Whether the queued calls may be sent now. Call it only while calls are queued. */
   maySend(isBatchInFlight: boolean): boolean {
     if (isBatchInFlight && !this.#isDue) {
-      this.#cancelTimer ??= this.#ports.options.clock.setTimer(BATCH_DELAY_MS, () => {
+      this.#cancelTimer ??= this.#deps.options.clock.setTimer(BATCH_DELAY_MS, () => {
         this.#isDue = true;
-        this.#ports.schedule();
+        this.#deps.schedule();
       });
       return false;
     }

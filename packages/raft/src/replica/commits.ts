@@ -18,14 +18,14 @@ import { EMPTY_STATE_INDEX } from "./applier.ts";
 import { DurableMembers } from "./durable-members.ts";
 import type { Inbox } from "./inbox.ts";
 import { membersOf } from "./members.ts";
-import type { ProposePorts } from "./propose.ts";
+import type { ProposeDependencies } from "./propose.ts";
 import type { Reads } from "./reads.ts";
 import { removedError } from "./call-errors.ts";
 import { RemovalDetector } from "./removal-detector.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
 /** Dependencies of {@link CommitHandler}. */
-export interface CommitHandlerPorts extends ProposePorts {
+export interface CommitHandlerDependencies extends ProposeDependencies {
   readonly events: EventHub;
   readonly identity: Identity;
   readonly reports: { push(): void };
@@ -38,14 +38,14 @@ export interface CommitHandlerPorts extends ProposePorts {
 /** Passes committed entries and installed snapshots to the applier. Their membership changes take effect immediately. */
 export class CommitHandler {
   readonly removalDetector: RemovalDetector;
-  readonly #replica: CommitHandlerPorts;
+  readonly #replica: CommitHandlerDependencies;
   readonly #durableMembers: DurableMembers;
   #confState: ConfState;
   #membersAt: LogPosition;
   #queuedIndex: LogIndex;
   #durableTerm: number;
 
-  constructor(replica: CommitHandlerPorts) {
+  constructor(replica: CommitHandlerDependencies) {
     const { core, options, leadership, inbox, links, reads, events } = replica;
     const { confState, applied, commit, term } = core.status();
     this.#replica = replica;

@@ -31,7 +31,8 @@ export function compareStates(
       agreedIndex = Math.max(agreedIndex ?? 0, index);
     }
     // A member that replays its log must not be cleared by a state from before the difference.
-    if (index >= (difference?.index ?? 0)) difference = judge(difference, round, confState.voters);
+    if (index >= (difference?.index ?? 0))
+      difference = updateDifference(difference, round, confState.voters);
   }
   return { agreedIndex, difference };
 }
@@ -44,7 +45,7 @@ export function isSameDifference(
   return a?.hasMajority === b?.hasMajority && a?.members.join() === b?.members.join();
 }
 
-function judge(
+function updateDifference(
   before: StateDifference | undefined,
   round: Round,
   voters: readonly NodeId[],

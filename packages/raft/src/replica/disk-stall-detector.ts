@@ -4,7 +4,7 @@ import type { ResolvedOptions } from "../options.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
 /** Dependencies of {@link DiskStallDetector}. */
-export interface DiskStallDetectorPorts {
+export interface DiskStallDetectorDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "diskStallMs" | "logger">;
   readonly core: Pick<RaftCore, "status" | "transferLeadership">;
   readonly writer: Pick<StorageWriter, "waitingMs" | "pendingBytes">;
@@ -17,12 +17,12 @@ export interface DiskStallDetectorPorts {
  * retries until another member takes over.
  */
 export class DiskStallDetector {
-  readonly #ports: DiskStallDetectorPorts;
+  readonly #deps: DiskStallDetectorDependencies;
   #sinceMs: number | undefined;
   #isSuspect = false;
 
-  constructor(ports: DiskStallDetectorPorts) {
-    this.#ports = ports;
+  constructor(deps: DiskStallDetectorDependencies) {
+    this.#deps = deps;
   }
 
   /** Whether a write has waited for its sync longer than `diskStallMs`. */
@@ -31,7 +31,7 @@ export class DiskStallDetector {
   }
 
   tick(): void {
-    const { options, writer, events } = this.#ports;
+    const { options, writer, events } = this.#deps;
     const { clock, diskStallMs, logger } = options;
     const { waitingMs, pendingBytes } = writer;
     if (waitingMs <= diskStallMs) {
@@ -58,7 +58,7 @@ export class DiskStallDetector {
 
   // Starts a leadership transfer without waiting for proposals in flight, because they are blocked by the stalled disk.
   #transferLeadership(): void {
-    const { core, options } = this.#ports;
+    const { core, options } = this.#deps;
     const { role, transferee } = core.status();
     if (role !== "leader" || transferee !== NO_NODE) return;
     try {

@@ -2,7 +2,7 @@ import type { RaftCore, StorageAppend } from "@waggle/raft-core";
 import { hardStateWrite, type StorageWriter } from "./storage-writer.ts";
 
 /** Dependencies of {@link DurableMembers}. */
-export interface DurableMembersPorts {
+export interface DurableMembersDependencies {
   readonly core: Pick<RaftCore, "id" | "status">;
   readonly writer: Pick<StorageWriter, "write">;
 }
@@ -13,11 +13,11 @@ export interface DurableMembersPorts {
  * removed and has already stopped.
  */
 export class DurableMembers {
-  readonly #ports: DurableMembersPorts;
+  readonly #deps: DurableMembersDependencies;
   #write: StorageAppend | undefined;
 
-  constructor(ports: DurableMembersPorts) {
-    this.#ports = ports;
+  constructor(deps: DurableMembersDependencies) {
+    this.#deps = deps;
   }
 
   /** Whether the current members are durable. */
@@ -27,7 +27,7 @@ export class DurableMembers {
 
   /** Writes the commit index after a membership change was committed. */
   changed(): void {
-    const { core, writer } = this.#ports;
+    const { core, writer } = this.#deps;
     const { term, vote, commit } = core.status();
     this.#write = hardStateWrite(core.id, { term, vote, commit });
     writer.write(this.#write, true);

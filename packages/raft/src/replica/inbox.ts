@@ -12,7 +12,7 @@ import type { ReplicaState } from "./state.ts";
 import type { StorageWriter } from "./storage-writer.ts";
 
 /** Dependencies of {@link Inbox}. */
-export interface InboxPorts {
+export interface InboxDependencies {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
   readonly core: RaftCore;
@@ -28,12 +28,12 @@ export interface InboxPorts {
 
 /** Passes peer messages to the core, with back-pressure from the disk and the state machine. */
 export class Inbox {
-  readonly #replica: InboxPorts;
+  readonly #replica: InboxDependencies;
   readonly #heardMs = new Map<NodeId, number>();
   /** Bytes received since the last Ready. */
   #bytes = 0;
 
-  constructor(replica: InboxPorts) {
+  constructor(replica: InboxDependencies) {
     this.#replica = replica;
   }
 

@@ -9,18 +9,18 @@ import { LEADER_TIMEOUT_MS_DEFAULT } from "../limits.ts";
 /** The maximum timer delay. Node fires longer timers immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-type Ports = Pick<Replica, "core" | "events" | "leadership" | "options">;
+type LeaderWatchDependencies = Pick<Replica, "core" | "events" | "leadership" | "options">;
 
 /** Waits for a leader, and runs work while this node is the leader. */
 export class LeaderWatch {
-  readonly #ports: Ports;
+  readonly #deps: LeaderWatchDependencies;
   /** The conditions of all waits. */
   readonly #checks = new Set<() => void>();
   #end: RaftNodeError | undefined;
 
-  constructor(ports: Ports) {
-    this.#ports = ports;
-    ports.events.subscribe(() => {
+  constructor(deps: LeaderWatchDependencies) {
+    this.#deps = deps;
+    deps.events.subscribe(() => {
       for (const check of this.#checks) check();
     });
   }
@@ -32,7 +32,7 @@ export class LeaderWatch {
   }
 
   async waitForLeader(options: ReadOptions): Promise<NodeId> {
-    const { core, leadership } = this.#ports;
+    const { core, leadership } = this.#deps;
     const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;
     let found: NodeId | undefined;
     const isFound = (): boolean => {
@@ -51,7 +51,7 @@ export class LeaderWatch {
   }
 
   async whileLeader(work: LeaderWork, { signal }: CallOptions): Promise<void> {
-    const { core, leadership, options } = this.#ports;
+    const { core, leadership, options } = this.#deps;
     for (;;) {
       await this.#until(() => leadership.isEstablished, { signal });
       if (this.#isOver(signal)) return;
@@ -106,7 +106,7 @@ export class LeaderWatch {
     const check = (): void => {
       if (this.#isOver(signal) || condition()) finish();
     };
-    const { clock } = this.#ports.options;
+    const { clock } = this.#deps.options;
     const cancelTimer = timeoutMs > TIMER_MS_MAX ? undefined : clock.setTimer(timeoutMs, finish);
     this.#checks.add(check);
     signal?.addEventListener("abort", check);

@@ -4,21 +4,21 @@ import { NO_NODE } from "@waggle/raft-core";
 import { RaftNodeError } from "../errors.ts";
 
 /** Dependencies of {@link Leadership}. */
-export interface LeadershipPorts {
+export interface LeadershipDependencies {
   readonly core: Pick<RaftCore, "id" | "status" | "campaign">;
   readonly events: Pick<EventHub, "emit">;
 }
 
 /** The known leader, and whether this node can act as one. */
 export class Leadership {
-  readonly #ports: LeadershipPorts;
+  readonly #deps: LeadershipDependencies;
   #leader: NodeId = NO_NODE;
   /** The term in which this node is the leader. */
   #term: Term | undefined;
   #isEstablished = false;
 
-  constructor(ports: LeadershipPorts) {
-    this.#ports = ports;
+  constructor(deps: LeadershipDependencies) {
+    this.#deps = deps;
   }
 
   /** Undefined if no leader is known. */
@@ -38,13 +38,13 @@ export class Leadership {
 
   /** Throws if this node is not the leader. @throws RaftNodeError `not-leader`, with the leader if known. */
   check(): void {
-    if (this.#ports.core.status().role === "leader") return;
+    if (this.#deps.core.status().role === "leader") return;
     const { leader } = this;
     throw new RaftNodeError("not-leader", "this node is not the leader", { leader });
   }
 
   changed({ role, leader }: SoftState): void {
-    const { core, events } = this.#ports;
+    const { core, events } = this.#deps;
     const { term } = core.status();
     this.#leader = leader;
     this.#term = role === "leader" ? term : undefined;
@@ -57,12 +57,12 @@ export class Leadership {
     // The first entry of a leader's term commits all earlier entries.
     if (this.#isEstablished || term !== this.#term) return;
     this.#isEstablished = true;
-    this.#ports.events.emit({ type: "leading", term });
+    this.#deps.events.emit({ type: "leading", term });
   }
 
   /** Campaigns immediately if this node is the only voter, since it cannot disrupt anyone. */
   campaignIfSoleVoter({ voters, votersOutgoing }: ConfState): void {
-    const { core } = this.#ports;
+    const { core } = this.#deps;
     const isAlone = voters.length === 1 && voters[0] === core.id && votersOutgoing.length === 0;
     const isIdle = this.#leader === NO_NODE && core.status().role === "follower";
     if (isAlone && isIdle) core.campaign();

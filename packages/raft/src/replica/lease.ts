@@ -11,7 +11,7 @@ import type { ResolvedOptions } from "../options.ts";
 import { membersOf } from "./members.ts";
 
 /** Dependencies of {@link Lease}. */
-export interface LeasePorts {
+export interface LeaseDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "electionTicks" | "tickMs">;
   readonly core: Pick<RaftCore, "status" | "readIndex">;
   readonly links: Pick<PeerLinks, "send">;
@@ -32,18 +32,18 @@ interface Round {
  * The core's own lease is not used: it counts ticks, which stand still while a process is frozen.
  */
 export class Lease {
-  readonly #ports: LeasePorts;
+  readonly #deps: LeaseDependencies;
   readonly #promiseMs: number;
   #promisedAtMs: number;
-  #asked: Round | undefined;
+  #requested: Round | undefined;
   #confirmed: Round | undefined;
   #roundCount = 0;
   /** The last term in which this node requested a leadership transfer. There is no lease for the rest of that term: the transfer's election ignores the promise not to vote, and may start at any later time. */
   #transferTerm = 0;
 
-  constructor(ports: LeasePorts) {
-    const { clock, electionTicks, tickMs } = ports.options;
-    this.#ports = ports;
+  constructor(deps: LeaseDependencies) {
+    const { clock, electionTicks, tickMs } = deps.options;
+    this.#deps = deps;
     // A member also refrains from campaigning for this long. Its first tick may come immediately after the heartbeat.
     this.#promiseMs = (electionTicks - 1) * tickMs;
     // Assume a fresh promise not to vote: this member may have received a heartbeat just before it restarted.
@@ -52,19 +52,20 @@ export class Lease {
 
   /** The index for a read, if this node holds a lease. Renews a lease of which half has passed. */
   readIndex(): LogIndex | undefined {
-    const { role, term, commit, confState } = this.#ports.core.status();
+    const { role, term, commit, confState } = this.#deps.core.status();
     if (role !== "leader" || term === this.#transferTerm) return undefined;
-    const nowMs = this.#ports.options.clock.now();
+    const nowMs = this.#deps.options.clock.now();
     const ageOf = (round: Round | undefined): number =>
       round?.term === term && round.confState === confState ? nowMs - round.startedMs : Infinity;
     const leaseMs = this.#promiseMs / 2;
-    if (ageOf(this.#asked) >= leaseMs / 2) this.#ask({ startedMs: nowMs, term, confState });
+    if (ageOf(this.#requested) >= leaseMs / 2)
+      this.#startRound({ startedMs: nowMs, term, confState });
     return ageOf(this.#confirmed) < leaseMs ? commit : undefined;
   }
 
   /** Called for each read that a quorum has confirmed. */
   confirm({ context }: ReadState): void {
-    if (context.join() === this.#asked?.context.join()) this.#confirmed = this.#asked;
+    if (context.join() === this.#requested?.context.join()) this.#confirmed = this.#requested;
   }
 
   /** Called before a message is sent. */
@@ -74,7 +75,7 @@ export class Lease {
 
   /** Called for each message of a peer. Returns true if the core must not get it. */
   intercept(message: Message): boolean {
-    const { clock } = this.#ports.options;
+    const { clock } = this.#deps.options;
     switch (message.type) {
       case "heartbeat":
         this.#promisedAtMs = clock.now();
@@ -90,7 +91,7 @@ export class Lease {
   }
 
   #answer({ from, context }: Message & { readonly type: "read-index" }): boolean {
-    const { core, links } = this.#ports;
+    const { core, links } = this.#deps;
     const { id, term, confState } = core.status();
     const index = from !== id && membersOf(confState).has(from) ? this.readIndex() : undefined;
     if (index === undefined) return false;
@@ -98,12 +99,12 @@ export class Lease {
     return true;
   }
 
-  #ask(round: Omit<Round, "context">): void {
+  #startRound(round: Omit<Round, "context">): void {
     // Shorter than the contexts of `Reads`, so it equals none of them.
     const context = new Uint8Array(Float64Array.of((this.#roundCount += 1)).buffer);
-    this.#asked = { ...round, context };
+    this.#requested = { ...round, context };
     try {
-      this.#ports.core.readIndex(context);
+      this.#deps.core.readIndex(context);
     } catch (error) {
       if (!isRaftError(error)) throw error;
     }

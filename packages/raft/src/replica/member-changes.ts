@@ -35,8 +35,8 @@ export async function promoteMember(
   { id, context }: NewMember,
   options: CallOptions,
 ): Promise<ConfState> {
-  const present = await changeMembers(replica, options, () => undefined);
-  if (present.voters.includes(id)) return present;
+  const current = await changeMembers(replica, options, () => undefined);
+  if (current.voters.includes(id)) return current;
   await untilCaughtUp(replica, id, options);
   return changeMembers(replica, options, ({ voters }) => {
     if (voters.includes(id)) return undefined;
@@ -137,7 +137,9 @@ export async function changeMembers(
       const tracked = tryPropose(replica, change);
       if (tracked !== undefined) {
         replica.schedule();
-        const done = tracked.then(() => untilLeft(replica)).then(() => untilSettled(replica));
+        const done = tracked
+          .then(() => untilJointConfigLeft(replica))
+          .then(() => untilSettled(replica));
         await orAborted(done, options.signal, abortedInFlight);
         return replica.confState;
       }
@@ -164,7 +166,7 @@ function tryPropose(replica: Replica, plan: MembershipChangePlan): Promise<unkno
 }
 
 /** Waits until the joint configuration is left, which the leader does automatically. Once it is entered, the change is certain. */
-async function untilLeft(replica: Replica): Promise<void> {
+async function untilJointConfigLeft(replica: Replica): Promise<void> {
   while (isJoint(replica.confState)) {
     if (replica.state !== "running" || replica.core.status().role !== "leader") {
       const reason = "the change is certain; the next leader will complete it";

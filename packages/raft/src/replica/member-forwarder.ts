@@ -81,7 +81,7 @@ export class MemberForwarder {
       replica.state === "running" && replica.leadership.leader === leader;
     const stop = new AbortController();
     this.#attempts += 1;
-    const talk = this.#talk(leader, request, attempt, stop.signal)
+    const exchange = this.#exchange(leader, request, attempt, stop.signal)
       .catch(failure)
       .then((outcome) => {
         attempt.outcome = outcome;
@@ -92,7 +92,7 @@ export class MemberForwarder {
         await orAborted(replica.turn(), signal, abortedInFlight);
       }
       // The change itself may have removed this node or the leader, just before the response arrives.
-      if (attempt.isSent) await waitWithTimeout(clock, electionTicks * tickMs, talk);
+      if (attempt.isSent) await waitWithTimeout(clock, electionTicks * tickMs, exchange);
       return attempt.outcome ?? failure();
     } finally {
       this.#attempts -= 1;
@@ -106,7 +106,7 @@ export class MemberForwarder {
     );
   }
 
-  async #talk(
+  async #exchange(
     leader: NodeId,
     request: MemberRequest,
     attempt: Attempt,

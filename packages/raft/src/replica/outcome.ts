@@ -4,7 +4,7 @@ import type { Replica } from "./replica.ts";
 import { logIndex } from "@waggle/raft-core";
 
 /** Dependencies of {@link outcomeOf}. */
-type OutcomePorts = Pick<Replica, "applier" | "core" | "turn">;
+type OutcomeDependencies = Pick<Replica, "applier" | "core" | "turn">;
 
 /**
  * Determines whether the entry of a term is committed at an index. After a read in a later term, all entries of earlier
@@ -12,11 +12,11 @@ type OutcomePorts = Pick<Replica, "applier" | "core" | "turn">;
  * 5.4.2 and 8). While the proposal's term lasts, the read is repeated.
  */
 export async function outcomeOf(
-  ports: OutcomePorts,
+  deps: OutcomeDependencies,
   place: ProposalPlace,
   read: () => Promise<number>,
 ): Promise<ProposalOutcome> {
-  const { applier, core } = ports;
+  const { applier, core } = deps;
   for (;;) {
     const isLaterTerm = core.status().term > place.term;
     await read();
@@ -26,6 +26,6 @@ export async function outcomeOf(
       return found === place.term ? "applied" : "lost";
     }
     if (isLaterTerm) return "lost";
-    await ports.turn();
+    await deps.turn();
   }
 }

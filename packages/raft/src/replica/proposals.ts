@@ -17,7 +17,7 @@ export interface Applied<R = unknown> {
   readonly result: R;
 }
 
-interface Pending {
+interface PendingProposal {
   readonly data: Uint8Array;
   /** Settles the promise once. */
   readonly settle: (outcome: Applied | RaftNodeError) => void;
@@ -37,11 +37,11 @@ interface Pending {
 export class Proposals {
   readonly #limits: RaftNodeLimits;
   readonly #recorder: Recorder;
-  #waiting: Pending[] = [];
+  #waiting: PendingProposal[] = [];
   /** By index. */
-  readonly #inFlight = new Map<number, Pending>();
+  readonly #inFlight = new Map<number, PendingProposal>();
   /** Proposals whose commit time is not measured yet, oldest first. */
-  #uncommitted: Pending[] = [];
+  #uncommitted: PendingProposal[] = [];
   #count = 0;
   #bytes = 0;
   #isHeld = false;
@@ -135,7 +135,8 @@ export class Proposals {
 
   /** Called when the group has committed entries up to this index. They may not be durable on this node yet. */
   committed(through: LogIndex): void {
-    const isLater = ({ place }: Pending): boolean => place !== undefined && place.index > through;
+    const isLater = ({ place }: PendingProposal): boolean =>
+      place !== undefined && place.index > through;
     const first = this.#uncommitted.findIndex(isLater);
     const committed = this.#uncommitted.splice(0, first === -1 ? Infinity : first);
     for (const { proposedMs } of committed) this.#recorder.committed(proposedMs);
@@ -187,7 +188,7 @@ export class Proposals {
   }
 
   /** Sets the position of an accepted proposal and tracks it until that entry is applied. */
-  #trackInFlight(pending: Pending, place: EntryPosition): void {
+  #trackInFlight(pending: PendingProposal, place: EntryPosition): void {
     pending.place = place;
     this.#inFlight.set(place.index, pending);
     pending.onPlaced?.(place);
@@ -196,7 +197,7 @@ export class Proposals {
   #open(
     data: Uint8Array,
     signal: AbortSignal | undefined,
-  ): { readonly promise: Promise<Applied>; readonly pending: Pending } {
+  ): { readonly promise: Promise<Applied>; readonly pending: PendingProposal } {
     const { promise, resolve, reject } = withResolvers<Applied>();
     let settled = false;
     const answer = (outcome: Applied | RaftNodeError): void => {
@@ -212,7 +213,7 @@ export class Proposals {
       this.#bytes -= data.byteLength;
       answer(outcome);
     };
-    const pending: Pending = {
+    const pending: PendingProposal = {
       data,
       settle,
       isSettled: () => settled,
@@ -244,7 +245,7 @@ function overloaded(message: string): RaftNodeError {
   return new RaftNodeError("overloaded", message);
 }
 
-function leadershipLost({ place }: Pending): RaftNodeError {
+function leadershipLost({ place }: PendingProposal): RaftNodeError {
   const reason = "another member leads, or may soon";
   return new RaftNodeError("leadership-lost", reason, { outcome: "unknown", place });
 }

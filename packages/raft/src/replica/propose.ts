@@ -11,7 +11,7 @@ import { toNodeError } from "./call-errors.ts";
 import type { ReplicaState } from "./state.ts";
 
 /** Dependencies for proposing. */
-export interface ProposePorts {
+export interface ProposeDependencies {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
   readonly core: RaftCore;
@@ -24,7 +24,7 @@ export interface ProposePorts {
 
 /** Queues a proposal on the leader. @throws RaftNodeError `not-leader`, `overloaded`. */
 export function propose(
-  replica: ProposePorts,
+  replica: ProposeDependencies,
   data: Uint8Array,
   signal?: AbortSignal,
   onPlaced?: (place: EntryPosition) => void,
@@ -43,7 +43,7 @@ export function propose(
 
 /** Creates the handler for proposals from `submit`. Each gets a log position in the given term, or is rejected. */
 export function createProposalHandler(
-  replica: ProposePorts,
+  replica: ProposeDependencies,
   origin: "self" | "peer",
 ): ProposalHandler {
   return (data, term, onAnswer) => {

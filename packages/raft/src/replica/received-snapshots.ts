@@ -8,7 +8,7 @@ import { DISK_FULL_RETRY_MS } from "../limits.ts";
 import type { RaftLogger } from "../logger.ts";
 
 /** Dependencies of {@link ReceivedSnapshots}. */
-export interface ReceivedSnapshotsPorts {
+export interface ReceivedSnapshotsDependencies {
   readonly options: { readonly clock: Clock; readonly logger: RaftLogger };
   readonly store: Pick<RaftStore, "stageSnapshot" | "installSnapshot">;
   readonly core: Pick<RaftCore, "status">;
@@ -19,7 +19,7 @@ export interface ReceivedSnapshotsPorts {
 }
 
 /** A complete snapshot that Raft was informed about. */
-interface Waiting {
+interface PendingSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly stage: SnapshotStage;
   readonly settled: PromiseWithResolvers<boolean>;
@@ -29,16 +29,16 @@ interface Waiting {
 
 /** Holds a snapshot that was received and stored, until the main loop installs it. One at a time. */
 export class ReceivedSnapshots {
-  readonly #ports: ReceivedSnapshotsPorts;
+  readonly #deps: ReceivedSnapshotsDependencies;
   readonly #stopped = withResolvers<undefined>();
-  #waiting: Waiting | undefined;
+  #waiting: PendingSnapshot | undefined;
 
-  constructor(ports: ReceivedSnapshotsPorts) {
-    this.#ports = ports;
+  constructor(deps: ReceivedSnapshotsDependencies) {
+    this.#deps = deps;
   }
 
   check(message: SnapshotMessage): "wanted" | "held" | "stale" {
-    const { core, step, isRunning } = this.#ports;
+    const { core, step, isRunning } = this.#deps;
     if (!isRunning() || message.term < core.status().term) return "stale";
     if (!this.#isIncluded(message.snapshot.metadata)) return "wanted";
     // Raft's response informs the sender of this member's position.
@@ -47,7 +47,7 @@ export class ReceivedSnapshots {
   }
 
   async stage(metadata: SnapshotMetadata, identity: string): Promise<SnapshotStage> {
-    const stage = await this.#failOnError(this.#ports.store.stageSnapshot(metadata, identity));
+    const stage = await this.#failOnError(this.#deps.store.stageSnapshot(metadata, identity));
     return {
       metadata,
       get byteLength() {
@@ -61,12 +61,12 @@ export class ReceivedSnapshots {
 
   async accept(message: SnapshotMessage, stage: SnapshotStage): Promise<boolean> {
     assert(this.#waiting === undefined, "snapshots are taken one at a time");
-    if (!this.#ports.isRunning()) return false;
+    if (!this.#deps.isRunning()) return false;
     const { metadata } = message.snapshot;
     this.#waiting = { metadata, stage, settled: withResolvers(), isClaimed: false };
     const { promise } = this.#waiting.settled;
     try {
-      this.#ports.step(message);
+      this.#deps.step(message);
     } catch (error) {
       this.dropUnwanted();
       throw error;
@@ -89,7 +89,7 @@ export class ReceivedSnapshots {
   async install(metadata: SnapshotMetadata): Promise<void> {
     const waiting = this.#waiting;
     assert(waiting?.metadata.index === metadata.index, "only a claimed snapshot is installed");
-    const { store, options, isRunning } = this.#ports;
+    const { store, options, isRunning } = this.#deps;
     for (;;) {
       try {
         await store.installSnapshot(metadata);
@@ -110,7 +110,7 @@ export class ReceivedSnapshots {
     if (waiting === undefined || waiting.isClaimed) return;
     this.#waiting = undefined;
     waiting.stage.abort().catch((error: unknown) => {
-      this.#ports.options.logger.debug(
+      this.#deps.options.logger.debug(
         "could not delete an unused snapshot; it stays until the store is closed",
         { error },
       );
@@ -125,7 +125,7 @@ export class ReceivedSnapshots {
   }
 
   #isIncluded({ index }: SnapshotMetadata): boolean {
-    return index <= this.#ports.core.status().commit;
+    return index <= this.#deps.core.status().commit;
   }
 
   // Stops the node if the store fails, because it can no longer guarantee durability.
@@ -133,7 +133,7 @@ export class ReceivedSnapshots {
     try {
       return await call;
     } catch (error) {
-      if (isCode(error, "failed")) this.#ports.onFailed(error);
+      if (isCode(error, "failed")) this.#deps.onFailed(error);
       throw error;
     }
   }

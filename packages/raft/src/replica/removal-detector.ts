@@ -4,7 +4,7 @@ import { FORMER_MEMBERS_MAX } from "../limits.ts";
 import { hasQuorum, membersOf } from "./members.ts";
 
 /** Dependencies of a {@link RemovalDetector}. */
-export interface RemovalDetectorPorts {
+export interface RemovalDetectorDependencies {
   readonly id: NodeId;
   readonly electionTicks: number;
   /** Whether the node knows a leader and heard from it recently. */
@@ -30,7 +30,7 @@ export interface RemovalDetectorPorts {
  * say nothing about this one.
  */
 export class RemovalDetector {
-  readonly #ports: RemovalDetectorPorts;
+  readonly #deps: RemovalDetectorDependencies;
   #confState: ConfState;
   #members: ReadonlySet<NodeId>;
   /** The earliest entry at which this node is known to have been a member. */
@@ -48,14 +48,14 @@ export class RemovalDetector {
   #ticks = 0;
 
   constructor(
-    ports: RemovalDetectorPorts,
+    deps: RemovalDetectorDependencies,
     start: { index: LogIndex; confState: ConfState; commit: LogIndex },
   ) {
-    this.#ports = ports;
+    this.#deps = deps;
     this.#replayedIndex = start.commit;
     this.#confState = start.confState;
     this.#members = membersOf(start.confState);
-    if (this.#members.has(ports.id)) this.joinedBy(start.index);
+    if (this.#members.has(deps.id)) this.joinedBy(start.index);
   }
 
   get isRemoved(): boolean {
@@ -100,7 +100,7 @@ export class RemovalDetector {
 
   /** Records the members as of this entry. */
   changed(index: LogIndex, confState: ConfState): void {
-    const { id } = this.#ports;
+    const { id } = this.#deps;
     const before = this.#members;
     const wasVoter = [...this.#confState.voters, ...this.#confState.votersOutgoing].includes(id);
     const wasInEachQuorum = !hasQuorum(this.#confState, (voter) => voter !== id);
@@ -137,24 +137,24 @@ export class RemovalDetector {
    */
   tick(): void {
     this.#ticks += 1;
-    if (this.#ticks % this.#ports.electionTicks !== 0) return;
-    if (this.isRemoved || !this.#ports.hearsLeader()) this.#probeMembers();
+    if (this.#ticks % this.#deps.electionTicks !== 0) return;
+    if (this.isRemoved || !this.#deps.hearsLeader()) this.#probeMembers();
   }
 
   #remove(index: LogIndex, isNeeded: boolean): void {
     if (this.#isReleased) return;
     this.#removedAt ??= index;
     this.#isReleased = !isNeeded;
-    if (this.#isReleased) this.#ports.onRemoved(this.#removedAt);
+    if (this.#isReleased) this.#deps.onRemoved(this.#removedAt);
     this.#probeMembers();
   }
 
   #probeMembers(): void {
-    for (const member of this.#unaware()) this.#ports.probeMembership(member);
+    for (const member of this.#unaware()) this.#deps.probeMembership(member);
   }
 
   /** Other members that have not confirmed the removal. */
   #unaware(): readonly NodeId[] {
-    return [...this.#members].filter((id) => id !== this.#ports.id && !this.#confirmedBy.has(id));
+    return [...this.#members].filter((id) => id !== this.#deps.id && !this.#confirmedBy.has(id));
   }
 }

@@ -16,13 +16,13 @@ export async function replaceMember(
   old: NodeId,
   { id, context, ...options }: NewMember & CallOptions,
 ): Promise<ConfState> {
-  const isStarted = await changeMembers(replica, options, (confState) => {
+  const withLearner = await changeMembers(replica, options, (confState) => {
     if (isReplaced(confState, old, id)) return undefined;
     checkReplacement(replica, old, id);
     if (confState.learners.includes(id)) return undefined;
     return planLearner(replica, { id, context });
   });
-  if (isReplaced(isStarted, old, id)) return isStarted;
+  if (isReplaced(withLearner, old, id)) return withLearner;
   await untilCaughtUp(replica, id, options);
   return changeMembers(replica, options, (confState) => {
     if (isReplaced(confState, old, id)) return undefined;

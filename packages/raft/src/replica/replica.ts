@@ -79,7 +79,7 @@ export class Replica {
   readonly #received: ReceivedSnapshots;
   readonly #proposalDelay = new BatchDelay(this);
   readonly #readDelay = new BatchDelay(this);
-  #turnEnd = withResolvers<undefined>();
+  #iterationEnd = withResolvers<undefined>();
   #scheduled = false;
   #state: ReplicaState = "running";
   #failure: unknown;
@@ -120,8 +120,8 @@ export class Replica {
       options,
       reports,
       onUnreachable: (peer) => this.#feed(() => core.reportUnreachable(peer)),
-      onNonMemberNotice: (peer, verdict) => {
-        this.#feed(() => this.commits.removalDetector.handleNonMemberNotice(peer, verdict));
+      onNonMemberNotice: (peer, notice) => {
+        this.#feed(() => this.commits.removalDetector.handleNonMemberNotice(peer, notice));
       },
     });
     this.sender = new SnapshotSender({
@@ -186,7 +186,7 @@ export class Replica {
 
   /** Resolves when the main loop becomes idle. */
   turn(): Promise<undefined> {
-    return this.#turnEnd.promise;
+    return this.#iterationEnd.promise;
   }
 
   /** Schedules the main loop for the end of this event-loop iteration, so that input arriving until then is batched. */
@@ -209,7 +209,7 @@ export class Replica {
     this.#received.destroy();
     this.sender.destroy();
     this.reads.stop(stoppedError(this.#failure));
-    this.#turnEnd.resolve(undefined);
+    this.#iterationEnd.resolve(undefined);
   }
 
   /** Stops the node after an error of the store or the state machine, because it can no longer uphold Raft's guarantees. */
@@ -241,9 +241,9 @@ export class Replica {
     }
     this.#scheduled = false;
     this.#received.dropUnwanted();
-    const ended = this.#turnEnd;
-    this.#turnEnd = withResolvers();
-    if (this.#state !== "running") this.#turnEnd.resolve(undefined);
+    const ended = this.#iterationEnd;
+    this.#iterationEnd = withResolvers();
+    if (this.#state !== "running") this.#iterationEnd.resolve(undefined);
     ended.resolve(undefined);
   }
 

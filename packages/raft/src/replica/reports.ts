@@ -13,7 +13,7 @@ import type { ReplicaState } from "./state.ts";
 import type { StateCheck } from "./state-check.ts";
 
 /** Dependencies of {@link Reports}. */
-export interface ReportsPorts {
+export interface ReportsDependencies {
   readonly options: ResolvedOptions;
   readonly state: ReplicaState;
   readonly core: RaftCore;
@@ -27,7 +27,7 @@ export interface ReportsPorts {
 
 /** Builds this member's report, and passes on the parts of its peers' reports. */
 export class Reports implements ReportExchange {
-  readonly #replica: ReportsPorts;
+  readonly #replica: ReportsDependencies;
   /** Peers whose release sends reports. */
   readonly #reporting = new Set<NodeId>();
   #current: Uint8Array = new Uint8Array(0);
@@ -37,7 +37,7 @@ export class Reports implements ReportExchange {
   /** The latest membership change that a peer knows to be committed. */
   #membersAt: LogPosition = { index: 0, term: 0 };
 
-  constructor(replica: ReportsPorts) {
+  constructor(replica: ReportsDependencies) {
     this.#replica = replica;
   }
 

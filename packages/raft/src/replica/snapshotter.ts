@@ -12,7 +12,7 @@ import { LogRetention } from "./log-retention.ts";
 import { membersOf } from "./members.ts";
 
 /** Dependencies for taking snapshots. */
-export interface SnapshotterPorts {
+export interface SnapshotterDependencies {
   readonly options: Pick<
     ResolvedOptions,
     | "clock"
@@ -36,7 +36,7 @@ export interface SnapshotterPorts {
 
 /** Takes a snapshot after a number of entries or bytes, then deletes the log that it covers. */
 export class Snapshotter {
-  readonly #ports: SnapshotterPorts;
+  readonly #deps: SnapshotterDependencies;
   readonly #logRetention = new LogRetention();
   readonly #watchdog: Watchdog;
   #newestIndex: number;
@@ -55,9 +55,9 @@ export class Snapshotter {
   #running: Promise<void> | undefined;
   #waitsUntilMs = -Infinity;
 
-  constructor(ports: SnapshotterPorts, newestIndex: number) {
-    this.#ports = ports;
-    this.#watchdog = new Watchdog(ports.options);
+  constructor(deps: SnapshotterDependencies, newestIndex: number) {
+    this.#deps = deps;
+    this.#watchdog = new Watchdog(deps.options);
     this.#newestIndex = newestIndex;
   }
 
@@ -68,7 +68,7 @@ export class Snapshotter {
     this.#position = position;
     const triedIndex = Math.max(this.#newestIndex, this.#rejectedSnapshot?.index ?? 0);
     const entries = position.index - triedIndex;
-    const isDue = entries >= this.#ports.options.snapshotIntervalEntries() || this.#isDueByBytes();
+    const isDue = entries >= this.#deps.options.snapshotIntervalEntries() || this.#isDueByBytes();
     if (isDue || this.#wantedIndex > triedIndex) this.#start(position);
   }
 
@@ -77,7 +77,7 @@ export class Snapshotter {
     if (index <= this.#newestIndex) return "taken";
     if (this.#rejectedSnapshot !== undefined && index <= this.#rejectedSnapshot.index)
       throw this.#rejectedSnapshot.error;
-    if (this.#ports.options.clock.now() < this.#waitsUntilMs) return "disk-full";
+    if (this.#deps.options.clock.now() < this.#waitsUntilMs) return "disk-full";
     this.#wantedIndex = Math.max(this.#wantedIndex, index);
     if (this.#position !== undefined && this.#isIdleAt(this.#position)) this.#start(this.#position);
     return "pending";
@@ -96,20 +96,20 @@ export class Snapshotter {
 
   // Estimates the bytes that count towards the next snapshot. One is due when log and snapshot together are about twice the state, so released bytes count twice.
   #staleBytes(): number {
-    return this.#dataBytes + 2 * this.#ports.options.releasedBytes();
+    return this.#dataBytes + 2 * this.#deps.options.releasedBytes();
   }
 
   #isDueByBytes(): boolean {
-    const bytesMax = Math.max(this.#ports.options.snapshotIntervalBytes, this.#newestBytes);
+    const bytesMax = Math.max(this.#deps.options.snapshotIntervalBytes, this.#newestBytes);
     return this.#staleBytes() - this.#staleBytesBefore >= bytesMax;
   }
 
   #start(position: SnapshotMetadata): void {
-    const { options } = this.#ports;
+    const { options } = this.#deps;
     if (this.#running !== undefined || options.clock.now() < this.#waitsUntilMs) return;
     if (position.index <= this.#newestIndex) return;
     // After a restart, a removed member must find its removal in the log, which a snapshot would replace.
-    if (!membersOf(position.confState).has(this.#ports.core.id)) return;
+    if (!membersOf(position.confState).has(this.#deps.core.id)) return;
     this.#logRetention.mark(position.index);
     const call = "the state machine's snapshot, or the store's work on it,";
     this.#running = this.#watchdog.watch(call, this.#take(position)).finally(() => {
@@ -126,19 +126,19 @@ export class Snapshotter {
   }
 
   #isIdleAt({ index }: SnapshotMetadata): boolean {
-    const { applier } = this.#ports;
+    const { applier } = this.#deps;
     return applier.queuedEntries === 0 && applier.applied === index;
   }
 
   #compactable(wanted: number): LogIndex {
-    const { core, isAlive } = this.#ports;
+    const { core, isAlive } = this.#deps;
     const { firstIndex, peers } = core.status();
     const behind = peers.filter(({ id }) => id !== core.id && isAlive(id));
     return logIndex(Math.max(0, this.#logRetention.deletableUpTo(wanted, { firstIndex, behind })));
   }
 
   async #take(position: SnapshotMetadata): Promise<void> {
-    const { options, store, core, onFailed } = this.#ports;
+    const { options, store, core, onFailed } = this.#deps;
     const startedMs = options.clock.now();
     const staleBytes = this.#staleBytes();
     try {

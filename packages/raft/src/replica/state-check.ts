@@ -9,7 +9,7 @@ import { membersOf } from "./members.ts";
 import { readStateReport, type StateReport } from "./state-report.ts";
 
 /** Dependencies of the check. */
-export interface StateCheckPorts {
+export interface StateCheckDependencies {
   readonly options: Pick<ResolvedOptions, "logger">;
   readonly core: { readonly id: NodeId };
   readonly leadership: { readonly leader: NodeId | undefined };
@@ -23,7 +23,7 @@ export interface StateCheckPorts {
  * reports the result, and each member raises the alarm.
  */
 export class StateCheck {
-  readonly #ports: StateCheckPorts;
+  readonly #deps: StateCheckDependencies;
   /** The last report of each peer. It may arrive before the roles are known, and is not repeated. */
   readonly #reports = new Map<NodeId, StateReport>();
   #status: StateCheckStatus = { agreedIndex: undefined, difference: undefined };
@@ -31,8 +31,8 @@ export class StateCheck {
   #dueMs = -Infinity;
   #undecidedSinceMs: number | undefined;
 
-  constructor(ports: StateCheckPorts) {
-    this.#ports = ports;
+  constructor(deps: StateCheckDependencies) {
+    this.#deps = deps;
   }
 
   get status(): StateCheckStatus {
@@ -40,13 +40,13 @@ export class StateCheck {
   }
 
   get #isLeader(): boolean {
-    return this.#ports.leadership.leader === this.#ports.core.id;
+    return this.#deps.leadership.leader === this.#deps.core.id;
   }
 
   tick(nowMs: number): void {
     if (nowMs < this.#dueMs) return;
     this.#dueMs = nowMs + STATE_CHECK_MS;
-    const { applier } = this.#ports;
+    const { applier } = this.#deps;
     const { recent } = applier.hashes;
     applier.hashes.endInterval(applier);
     if (!this.#isLeader) {
@@ -61,13 +61,13 @@ export class StateCheck {
 
   report(): StateReport | undefined {
     if (this.#isLeader) return { result: this.#status };
-    const { recent } = this.#ports.applier.hashes;
+    const { recent } = this.#deps.applier.hashes;
     return recent.length === 0 ? undefined : { hashes: recent };
   }
 
   receive(peer: NodeId, json: unknown): void {
     if (this.#reports.size >= INBOUND_CONNECTIONS_MAX) {
-      const members = membersOf(this.#ports.confState);
+      const members = membersOf(this.#deps.confState);
       for (const id of this.#reports.keys()) if (!members.has(id)) this.#reports.delete(id);
     }
     this.#reports.set(peer, readStateReport(json));
@@ -75,7 +75,7 @@ export class StateCheck {
   }
 
   #follow(): void {
-    const { leadership, confState } = this.#ports;
+    const { leadership, confState } = this.#deps;
     this.#undecidedSinceMs = undefined;
     if (leadership.leader === undefined) return;
     const result = this.#reports.get(leadership.leader)?.result;
@@ -84,7 +84,7 @@ export class StateCheck {
   }
 
   #compare(nowMs: number): void {
-    const { applier, confState, core } = this.#ports;
+    const { applier, confState, core } = this.#deps;
     this.#hasUpdates = false;
     const recent = new Map(Array.from(this.#reports, ([id, { hashes = [] }]) => [id, hashes]));
     recent.set(core.id, applier.hashes.recent);
@@ -99,7 +99,7 @@ export class StateCheck {
   }
 
   #publish(result: StateCheckStatus): void {
-    const { options, events } = this.#ports;
+    const { options, events } = this.#deps;
     const { difference } = result;
     const isKnown = isSameDifference(this.#status.difference, difference);
     // Freeze these objects, because `status()` and events expose them to the application.

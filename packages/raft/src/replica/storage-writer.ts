@@ -8,7 +8,7 @@ import { isCode } from "../internal/is-code.ts";
 import { DISK_FULL_RETRY_MS } from "../limits.ts";
 
 /** Dependencies for writing. */
-export interface StorageWriterPorts {
+export interface StorageWriterDependencies {
   readonly options: Pick<ResolvedOptions, "clock" | "logger" | "recorder">;
   readonly store: Pick<RaftStore, "append">;
   /** Installs a received snapshot, which then replaces the log. */
@@ -33,7 +33,7 @@ interface Job extends AppendRecord {
  * was reported, so nobody relies on the state in between.
  */
 export class StorageWriter {
-  readonly #ports: StorageWriterPorts;
+  readonly #deps: StorageWriterDependencies;
   readonly #watchdog: Watchdog;
   /** Requests that are not reported yet, oldest first. */
   readonly #jobs: Job[] = [];
@@ -51,9 +51,9 @@ export class StorageWriter {
   /** A request for a new commit index that waits for the next write. */
   #postponed: StorageAppend | undefined;
 
-  constructor(ports: StorageWriterPorts) {
-    this.#ports = ports;
-    this.#watchdog = new Watchdog(ports.options);
+  constructor(deps: StorageWriterDependencies) {
+    this.#deps = deps;
+    this.#watchdog = new Watchdog(deps.options);
   }
 
   /** Bytes of entries that are not durable. */
@@ -69,7 +69,7 @@ export class StorageWriter {
   /** How long the oldest write has waited for its sync, in milliseconds; 0 if none waits. */
   get waitingMs(): number {
     const oldest = this.#jobs.find(({ sync }) => sync);
-    return oldest === undefined ? 0 : this.#ports.options.clock.now() - oldest.askedMs;
+    return oldest === undefined ? 0 : this.#deps.options.clock.now() - oldest.askedMs;
   }
 
   /**
@@ -110,7 +110,7 @@ export class StorageWriter {
 
   #add(request: StorageAppend, sync: boolean): void {
     const bytes = request.entries.reduce((sum, { data }) => sum + data.byteLength, 0);
-    const askedMs = this.#ports.options.clock.now();
+    const askedMs = this.#deps.options.clock.now();
     const job = { request, sync, bytes, askedMs, isInstalled: false, isDone: false };
     this.#pendingBytes += bytes;
     this.#jobs.push(job);
@@ -145,22 +145,22 @@ export class StorageWriter {
     const isWaiting = this.#refused !== undefined;
     const isOutOfSpace = isCode(error, "disk-full") || (isWaiting && isCode(error, "gap"));
     if (!isOutOfSpace) {
-      this.#ports.onFailed(error);
+      this.#deps.onFailed(error);
       return;
     }
     if (!isWaiting) {
-      const { clock, logger } = this.#ports.options;
+      const { clock, logger } = this.#deps.options;
       logger.warn("the disk is full: waiting to write the log", { error });
       this.#cancelRetry = clock.setTimer(DISK_FULL_RETRY_MS, () => {
         this.#isRetryDue = true;
         this.#retry();
       });
     }
-    this.#refused = this.#allOlder(this.#refused ?? job, job);
+    this.#refused = this.#olderOf(this.#refused ?? job, job);
     this.#retry();
   }
 
-  #allOlder(one: Job, other: Job): Job {
+  #olderOf(one: Job, other: Job): Job {
     return this.#jobs.indexOf(one) < this.#jobs.indexOf(other) ? one : other;
   }
 
@@ -178,12 +178,12 @@ export class StorageWriter {
     const { request, sync } = job;
     const { snapshot, hardState, entries } = request;
     if (snapshot !== undefined && !job.isInstalled) {
-      await this.#ports.install(snapshot.metadata);
+      await this.#deps.install(snapshot.metadata);
       job.isInstalled = true;
     }
     if (hardState === undefined && entries.length === 0) return;
-    await this.#ports.store.append({ hardState, entries, sync });
-    this.#ports.options.recorder.appended(job);
+    await this.#deps.store.append({ hardState, entries, sync });
+    this.#deps.options.recorder.appended(job);
   }
 
   #finish(job: Job): void {
@@ -192,7 +192,7 @@ export class StorageWriter {
       this.#jobs.shift();
       this.#watchOldest();
       this.#pendingBytes -= first.bytes;
-      this.#ports.onDone(first.request);
+      this.#deps.onDone(first.request);
     }
     this.#startNext();
     this.#retry();

@@ -13,7 +13,7 @@ import { FORWARD_REDIAL_MS, FRAME_BYTES_TARGET } from "../limits.ts";
 import { FORWARD_PROTOCOL } from "../network/connection.ts";
 
 /** Dependencies of {@link Submissions}. */
-export interface SubmissionsPorts {
+export interface SubmissionsDependencies {
   readonly options: ResolvedOptions;
   readonly reports: ReportExchange;
   readonly core: Pick<RaftCore, "id" | "status">;
@@ -32,7 +32,7 @@ interface Submission extends ReadRequest {
 
 /** Calls of `submit`. Each is sent to the leader, and sent again only when that attempt is known to be lost. */
 export class Submissions {
-  readonly #ports: SubmissionsPorts;
+  readonly #deps: SubmissionsDependencies;
   readonly #attempts = new SubmitAttempts();
   readonly #all = new Set<Submission>();
   /** Submissions with no attempt in flight. */
@@ -46,12 +46,12 @@ export class Submissions {
   /** Why the last connection to a leader ended. */
   #linkFailure: unknown;
 
-  constructor(ports: SubmissionsPorts) {
-    this.#ports = ports;
+  constructor(deps: SubmissionsDependencies) {
+    this.#deps = deps;
   }
 
   add(data: Uint8Array, request: ReadRequest): Promise<Applied> {
-    const { pendingProposalsMax, pendingBytesMax } = this.#ports.options.limits;
+    const { pendingProposalsMax, pendingBytesMax } = this.#deps.options.limits;
     const { size } = this.#all;
     if (size >= pendingProposalsMax || (size > 0 && this.#bytes + data.length > pendingBytesMax)) {
       const message = `${size} submitted proposals (${this.#bytes} bytes) have no result yet`;
@@ -81,7 +81,7 @@ export class Submissions {
   /** Sends waiting proposals, if a leader is known and can take them. */
   flush(): void {
     if (this.#waiting.size === 0 || this.#isPaused) return;
-    const { core, offer } = this.#ports;
+    const { core, offer } = this.#deps;
     const { leader, term } = core.status();
     if (leader === NO_NODE) return;
     if (leader === core.id) {
@@ -138,7 +138,7 @@ export class Submissions {
       id: this.#nextId++,
       data: submission.data,
       term,
-      after: this.#ports.applier.applied,
+      after: this.#deps.applier.applied,
       place: undefined,
       onOutcome: (outcome) => this.#onOutcome(submission, outcome),
     };
@@ -160,12 +160,12 @@ export class Submissions {
       }
       this.#isPaused ||= outcome === "not-leader";
       this.#waiting.add(submission);
-      this.#ports.schedule();
+      this.#deps.schedule();
     }
   }
 
   #timeOut(submission: Submission): void {
-    const { leader } = this.#ports.core.status();
+    const { leader } = this.#deps.core.status();
     if (submission.attempt !== undefined) {
       fail(submission, "timeout", "no result arrived in time");
     } else if (leader === NO_NODE) fail(submission, "timeout", "no leader was found in time");
@@ -180,7 +180,7 @@ export class Submissions {
   }
 
   #linkTo(leader: NodeId, term: number): ForwardLink {
-    const { options, reports, schedule } = this.#ports;
+    const { options, reports, schedule } = this.#deps;
     const known = this.#links.get(term);
     const failure = known?.failure;
     const isDue = failure !== undefined && options.clock.now() >= failure.atMs + FORWARD_REDIAL_MS;

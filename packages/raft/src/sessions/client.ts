@@ -76,7 +76,7 @@ class NumberedSession implements Session {
     const answered = (result: unknown): unknown => {
       // If the session is full, the command can be applied later.
       const isOpen = isRaftSessionError(result) && result.code === "session-full";
-      if (!isOpen) this.#note(sequence);
+      if (!isOpen) this.#acknowledge(sequence);
       if (isRaftSessionError(result)) throw result;
       return result;
     };
@@ -92,7 +92,7 @@ class NumberedSession implements Session {
     await node.propose(encodeEnvelope({ type: "end", session: this.id }), options);
   }
 
-  #note(sequence: number): void {
+  #acknowledge(sequence: number): void {
     if (sequence > this.#answered) this.#answeredBeyond.add(sequence);
     while (this.#answeredBeyond.delete(this.#answered + 1)) this.#answered += 1;
   }

@@ -52,12 +52,12 @@ export class SessionTable {
     this.#sessions.delete(id);
   }
 
-  judge(command: Extract<Envelope, { readonly type: "command" }>): CommandDecision {
+  admit(command: Extract<Envelope, { readonly type: "command" }>): CommandDecision {
     const session = this.#sessions.get(command.session);
     if (session === undefined) return { type: "refuse", code: "session-expired" };
     this.#sessions.delete(command.session);
     this.#sessions.set(command.session, session);
-    forget(session, command.answered);
+    discardAcknowledged(session, command.answered);
     const { answered, results } = session;
     const result = results.get(command.sequence);
     if (result !== undefined) return { type: "answer", result };
@@ -71,7 +71,10 @@ export class SessionTable {
   }
 
   /** Stores the result of an applied command, unless the client acknowledged it or its session ended meanwhile. */
-  keep({ session: id, sequence }: { session: number; sequence: number }, result: string): void {
+  storeResult(
+    { session: id, sequence }: { session: number; sequence: number },
+    result: string,
+  ): void {
     const session = this.#sessions.get(id);
     if (session?.results.has(sequence) === true) session.results.set(sequence, result);
   }
@@ -92,7 +95,7 @@ export class SessionTable {
   }
 }
 
-function forget(session: Session, answered: number): void {
+function discardAcknowledged(session: Session, answered: number): void {
   if (answered <= session.answered) return;
   session.answered = answered;
   for (const sequence of session.results.keys()) {

@@ -71,7 +71,7 @@ async function applyAll(
       results[at] = applied[position];
       if (envelope?.type !== "command") continue;
       const result = jsonOf(applied[position]);
-      table.keep(envelope, result);
+      table.storeResult(envelope, result);
       results[at] = JSON.parse(result);
     }
     batch = [];
@@ -80,10 +80,10 @@ async function applyAll(
   for (const [at, { index, data }] of entries.entries()) {
     const envelope = decodeEnvelope(data);
     if (envelope?.type === "command" && waiting.has(nameOf(envelope))) await flush();
-    const judged = judge(table, { index, envelope });
-    if (judged.type === "done") results[at] = judged.result;
+    const outcome = processEnvelope(table, { index, envelope });
+    if (outcome.type === "done") results[at] = outcome.result;
     else {
-      batch.push({ at, entry: { index, data: judged.data }, envelope });
+      batch.push({ at, entry: { index, data: outcome.data }, envelope });
       if (envelope?.type === "command") waiting.add(nameOf(envelope));
     }
   }
@@ -91,14 +91,14 @@ async function applyAll(
   return results;
 }
 
-type Judged =
+type EnvelopeOutcome =
   | { readonly type: "done"; readonly result: unknown }
   | { readonly type: "hand on"; readonly data: Uint8Array };
 
-function judge(
+function processEnvelope(
   table: SessionTable,
   { index, envelope }: { readonly index: number; readonly envelope: Envelope | undefined },
-): Judged {
+): EnvelopeOutcome {
   switch (envelope?.type) {
     case undefined:
       return { type: "done", result: refusal("malformed") };
@@ -111,10 +111,10 @@ function judge(
       table.end(envelope.session);
       return { type: "done", result: undefined };
     case "command": {
-      const judgement = table.judge(envelope);
-      if (judgement.type === "apply") return { type: "hand on", data: envelope.data };
-      const isAnswer = judgement.type === "answer";
-      const result: unknown = isAnswer ? JSON.parse(judgement.result) : refusal(judgement.code);
+      const decision = table.admit(envelope);
+      if (decision.type === "apply") return { type: "hand on", data: envelope.data };
+      const isAnswer = decision.type === "answer";
+      const result: unknown = isAnswer ? JSON.parse(decision.result) : refusal(decision.code);
       return { type: "done", result };
     }
   }

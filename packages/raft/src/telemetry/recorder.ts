@@ -8,7 +8,7 @@ import { createInstruments, type Instruments } from "./instruments.ts";
 import { SnapshotTransfers } from "./snapshot-transfers.ts";
 
 /** Dependencies of the recorder. */
-export interface RecorderPorts {
+export interface RecorderDependencies {
   readonly id: NodeId;
   readonly clock: Pick<Clock, "now">;
   readonly logger: RaftLogger;
@@ -34,7 +34,7 @@ export class Recorder {
   #role: Role = "follower";
   #leader: NodeId | undefined;
 
-  constructor({ id, clock, logger }: RecorderPorts, metrics: Metrics | undefined) {
+  constructor({ id, clock, logger }: RecorderDependencies, metrics: Metrics | undefined) {
     this.#node = id;
     this.#clock = clock;
     this.#instruments = metrics === undefined ? undefined : createInstruments(metrics, logger);

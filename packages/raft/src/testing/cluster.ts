@@ -45,7 +45,7 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   /** A random source for your own faults. It does not affect the members' randomness. */
   readonly random: Random;
   readonly #scheduler: Scheduler = createScheduler();
-  readonly #drive = new VirtualTimeRunner(this.#scheduler);
+  readonly #runner = new VirtualTimeRunner(this.#scheduler);
   readonly #options: TestClusterOptions<S>;
   readonly #root: Random;
   readonly #history: History = createHistory();
@@ -140,13 +140,13 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
 
   /** Advances virtual time. */
   async advance(ms: number): Promise<void> {
-    await this.#drive.until(this.nowMs + ms, () => false);
+    await this.#runner.until(this.nowMs + ms, () => false);
   }
 
   /** Advances time until a condition is true. @throws TestClusterError `timeout`. */
   async until(condition: () => boolean, options: WaitOptions = {}): Promise<void> {
     const { timeoutMs = TIMEOUT_MS, what = "the condition" } = options;
-    if (await this.#drive.until(this.nowMs + timeoutMs, condition)) return;
+    if (await this.#runner.until(this.nowMs + timeoutMs, condition)) return;
     const states = this.members.map((member) =>
       member.isRunning ? JSON.stringify(member.node.status()) : `${member.id}: not running`,
     );
@@ -230,12 +230,12 @@ export class TestCluster<S extends StateMachine = StateMachine> implements Async
   }
 
   async #launch(id: NodeId, bootstrap: readonly NodeId[] | undefined): Promise<TestMember<S>> {
-    const member = this.#members.get(id) ?? this.#make(id);
+    const member = this.#members.get(id) ?? this.#createMember(id);
     await member.start(bootstrap);
     return member;
   }
 
-  #make(id: NodeId): TestMember<S> {
+  #createMember(id: NodeId): TestMember<S> {
     const { core, snapshots, limits, diskStallMs, stateMachine, logger } = this.#options;
     const parts = {
       scheduler: this.#scheduler,

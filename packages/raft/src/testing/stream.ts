@@ -31,7 +31,7 @@ class StreamEnd implements PeerConnection {
   readonly #gone = withResolvers<undefined>();
   #peer: StreamEnd | undefined;
   /** Frames that were sent and have not arrived. Later frames never arrive earlier. */
-  readonly #underWay: { readonly item: Item; hasArrived: boolean }[] = [];
+  readonly #inFlight: { readonly item: Item; hasArrived: boolean }[] = [];
   readonly #inbox: Item[] = [];
   #unreadBytes = 0;
   #isOpen = true;
@@ -81,11 +81,11 @@ class StreamEnd implements PeerConnection {
 
   #put(item: Item): void {
     const parcel = { item, hasArrived: false };
-    this.#underWay.push(parcel);
+    this.#inFlight.push(parcel);
     this.#travel(() => {
       parcel.hasArrived = true;
-      for (let first = this.#underWay[0]; first?.hasArrived === true; first = this.#underWay[0]) {
-        this.#underWay.shift();
+      for (let first = this.#inFlight[0]; first?.hasArrived === true; first = this.#inFlight[0]) {
+        this.#inFlight.shift();
         this.#peer?.take(first.item);
       }
     });

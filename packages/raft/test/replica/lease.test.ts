@@ -1,6 +1,6 @@
 import type { Message } from "@waggle/raft-core";
 import { describe, expect, it } from "vitest";
-import { Lease, type LeasePorts } from "../../src/replica/lease.ts";
+import { Lease, type LeaseDependencies } from "../../src/replica/lease.ts";
 import { createTestCluster } from "../../src/testing/index.ts";
 import { Register, text } from "../register.ts";
 import { VirtualClock } from "../virtual-clock.ts";
@@ -75,8 +75,8 @@ describe("a lease", () => {
 
   it("keeps a member from voting after its start, and after a heartbeat", () => {
     const clock = new VirtualClock();
-    const options: LeasePorts["options"] = { clock, electionTicks: 10, tickMs: 50 };
-    const lease = new Lease({ options } as LeasePorts);
+    const options: LeaseDependencies["options"] = { clock, electionTicks: 10, tickMs: 50 };
+    const lease = new Lease({ options } as LeaseDependencies);
     const ignoresVote = () => lease.intercept({ type: "vote", transfer: false } as Message);
     expect(ignoresVote()).toBe(true);
     clock.advance(450);

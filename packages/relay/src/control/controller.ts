@@ -22,7 +22,7 @@ import type {
   RelayState,
   RelayStats,
 } from "../types.ts";
-import { acceptedPart } from "./accepted-part.ts";
+import { filterChange } from "./filter-change.ts";
 import { FailingRoutes } from "./failing-routes.ts";
 import { handOver } from "./hand-over.ts";
 import { KnownPorts } from "./known-ports.ts";
@@ -158,7 +158,7 @@ class Controller implements Relay {
   }
 
   async #change(wanted: RelayChange): Promise<void> {
-    const { change, refusal } = await acceptedPart(wanted, this.#model);
+    const { change, refusal } = await filterChange(wanted, this.#model);
     if (refusal !== undefined && !this.#isPartial) throw invalid(refusal);
     this.#model.apply(change);
     this.#isDeclared = true;

@@ -10,13 +10,13 @@ import {
 } from "../limits.ts";
 import type { Model } from "../model.ts";
 
-type Timed = ResponseTally & { readonly atMs: number };
+type TimedTally = ResponseTally & { readonly atMs: number };
 
 /** Finds the routes whose requests mostly fail. It keeps nothing of a route without recent errors. */
 export class FailingRoutes {
   readonly #model: Model;
   /** By route, the oldest first. */
-  readonly #recent = new Map<string, Timed[]>();
+  readonly #recent = new Map<string, TimedTally[]>();
   readonly #failing = new Map<string, FailingRoute>();
 
   constructor(model: Model) {
@@ -56,7 +56,7 @@ export class FailingRoutes {
 }
 
 /** The tallies in the evaluation window, which is longer for a route with few requests. */
-function windowOf(tallies: readonly Timed[], nowMs: number): Timed[] {
+function windowOf(tallies: readonly TimedTally[], nowMs: number): TimedTally[] {
   let newer = 0;
   const outside = tallies.findLastIndex(({ atMs, answers }) => {
     const limitMs = newer < 2 * FAILING_ERRORS_MIN ? FAILING_WINDOW_MS_MAX : FAILING_WINDOW_MS_MIN;
@@ -67,7 +67,7 @@ function windowOf(tallies: readonly Timed[], nowMs: number): Timed[] {
 }
 
 /** The latest tally with an error. `undefined` if there is none, or if the route has recovered since. */
-function lastErrorOf(tallies: readonly Timed[], nowMs: number): Timed | undefined {
+function lastErrorOf(tallies: readonly TimedTally[], nowMs: number): TimedTally | undefined {
   const at = tallies.findLastIndex(({ errors }) => errors > 0);
   const last = tallies[at];
   if (last === undefined || nowMs - last.atMs < RECOVERY_MS) return last;
@@ -75,7 +75,7 @@ function lastErrorOf(tallies: readonly Timed[], nowMs: number): Timed | undefine
 }
 
 /** Whether most requests fail. The thresholds are halved for a route that fails already, so that the result does not flap. */
-function mostlyFail(tallies: readonly Timed[], ownPath: string, wasFailing: boolean): boolean {
+function mostlyFail(tallies: readonly TimedTally[], ownPath: string, wasFailing: boolean): boolean {
   const factor = wasFailing ? 0.5 : 1;
   const share = factor / 2;
   const all = sum(tallies, "errors");

@@ -5,7 +5,7 @@ import { PID_FILE_NAME, SOCKET_NAME } from "./messages.ts";
 
 /** Records this process as the owner of the socket that it has just opened. */
 export function writeRelayPid(directory: string): void {
-  writeFileSync(join(directory, PID_FILE_NAME), `${process.pid}\n${stampOf(directory)}`);
+  writeFileSync(join(directory, PID_FILE_NAME), `${process.pid}\n${readSocketStamp(directory)}`);
 }
 
 /**
@@ -16,14 +16,16 @@ export async function readRelayPid(directory: string): Promise<number | undefine
   try {
     const [first, stamp] = (await readFile(join(directory, PID_FILE_NAME), "utf8")).split("\n");
     const pid = Number(first);
-    return Number.isInteger(pid) && pid > 1 && stamp === stampOf(directory) ? pid : undefined;
+    return Number.isInteger(pid) && pid > 1 && stamp === readSocketStamp(directory)
+      ? pid
+      : undefined;
   } catch {
     return undefined;
   }
 }
 
 /** Identifies the socket file and the pid namespace. Each relay creates a new socket file. */
-function stampOf(directory: string): string {
+function readSocketStamp(directory: string): string {
   const { ino, mtimeNs } = statSync(join(directory, SOCKET_NAME), { bigint: true });
   return `${ino} ${mtimeNs} ${pidNamespace()}`;
 }

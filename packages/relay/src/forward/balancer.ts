@@ -72,8 +72,8 @@ export class Balancer {
     const isLast = number >= Math.min(ATTEMPTS_MAX, this.pools.sizeOf(target));
     const timeoutMs = isLast ? LAST_ATTEMPT_TIMEOUT_MS : ATTEMPT_TIMEOUT_MS;
     const upstream = await (target.address === undefined
-      ? this.#reachByPeer(target, timeoutMs)
-      : reach(target, timeoutMs, readBytes));
+      ? this.#connectViaPeer(target, timeoutMs)
+      : connectToTarget(target, timeoutMs, readBytes));
     if (typeof upstream === "string") this.markFailed(target);
     return upstream;
   }
@@ -85,13 +85,13 @@ export class Balancer {
 
   async #servePeer(tunnel: Tunnel, targetId: string): Promise<void> {
     const target = this.#model.targets.get(targetId);
-    const upstream = target && (await reach(target, LAST_ATTEMPT_TIMEOUT_MS));
+    const upstream = target && (await connectToTarget(target, LAST_ATTEMPT_TIMEOUT_MS));
     if (target && typeof upstream === "object")
       Stream.join(tunnel.accept(target.protocol), upstream, this.backlogs);
     else tunnel.refuse();
   }
 
-  async #reachByPeer(
+  async #connectViaPeer(
     { id, protocol, peer = "" }: Target,
     timeoutMs: number,
   ): Promise<Upstream | string> {
@@ -101,18 +101,18 @@ export class Balancer {
         : `the relay of ${peer} is not reachable, or did not connect to the target in time`;
     const deadlineMs = performance.now() + timeoutMs;
     const reused = this.tunnels.takeIdle(peer)?.open(id, protocol);
-    if (reused !== undefined && (await isOpened(reused, timeoutMs))) return reused;
+    if (reused !== undefined && (await waitUntilOpen(reused, timeoutMs))) return reused;
     // A healthy peer may have closed an idle tunnel, so retry on a new one. An explicit refusal is final.
     const leftMs = deadlineMs - performance.now();
     const { address: peerAddress, lost = false } = this.#model.peers.get(peer) ?? {};
     if (reused?.isBroken === false || leftMs <= 0 || lost || !peerAddress) return causeOf(reused);
     const fresh = this.tunnels.dial(peer, peerAddress)?.open(id, protocol);
-    return fresh !== undefined && (await isOpened(fresh, leftMs)) ? fresh : causeOf(fresh);
+    return fresh !== undefined && (await waitUntilOpen(fresh, leftMs)) ? fresh : causeOf(fresh);
   }
 }
 
 /** Connects to a target on this host, or returns the cause of the failure. */
-async function reach(
+async function connectToTarget(
   target: Target,
   timeoutMs: number,
   readBytes?: number,
@@ -122,7 +122,7 @@ async function reach(
   if (pid !== undefined && !isRunning(pid)) return "the process of the target has ended";
   const upstream =
     protocol === "tcp" ? new SocketStream(address, readBytes) : new TargetFlow(address);
-  if (await isOpened(upstream, timeoutMs)) return upstream;
+  if (await waitUntilOpen(upstream, timeoutMs)) return upstream;
   const error = upstream instanceof SocketStream ? upstream.socket.errored : null;
   return error?.message ?? `no connection with ${address.host}:${address.port} in ${timeoutMs} ms`;
 }
@@ -136,7 +136,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-function isOpened(upstream: Upstream, timeoutMs: number): Promise<boolean> {
+function waitUntilOpen(upstream: Upstream, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => upstream.abort(), Math.ceil(timeoutMs));
     upstream.whenOpen((isOpen) => {

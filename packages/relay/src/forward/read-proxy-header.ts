@@ -9,7 +9,7 @@ export interface ProxyHeader {
   readonly source?: string | undefined;
 }
 
-type Parsed = ProxyHeader | "absent" | "incomplete" | "invalid";
+type ProxyHeaderResult = ProxyHeader | "absent" | "incomplete" | "invalid";
 
 const TEXT_START = Buffer.from("PROXY ");
 const TEXT_LINE = /^PROXY (?:UNKNOWN(?: .*)?|TCP([46]) ([\d.:A-Fa-f]+) \S+ \d{1,5} \d{1,5})$/;
@@ -39,14 +39,14 @@ export function readProxyHeader(socket: Socket, done: (header?: ProxyHeader) => 
 }
 
 /** Reads version 1 or 2 from the first bytes of a connection. No valid start of HTTP or TLS looks like either. */
-export function parseProxyHeader(bytes: Buffer): Parsed {
+export function parseProxyHeader(bytes: Buffer): ProxyHeaderResult {
   const mayStartWith = (start: Buffer): boolean =>
     bytes.subarray(0, start.length).equals(start.subarray(0, bytes.length));
   if (mayStartWith(TEXT_START)) return parseText(bytes);
   return mayStartWith(SIGNATURE) ? parseBinary(bytes) : "absent";
 }
 
-function parseText(bytes: Buffer): Parsed {
+function parseText(bytes: Buffer): ProxyHeaderResult {
   const end = bytes.subarray(0, TEXT_BYTES_MAX).indexOf("\r\n");
   if (end < 0) return bytes.length < TEXT_BYTES_MAX ? "incomplete" : "invalid";
   const [line, family, source] = TEXT_LINE.exec(bytes.toString("latin1", 0, end)) ?? [];
@@ -56,7 +56,7 @@ function parseText(bytes: Buffer): Parsed {
 }
 
 /** Parses a version 2 header, skipping the TLVs after the addresses. */
-function parseBinary(bytes: Buffer): Parsed {
+function parseBinary(bytes: Buffer): ProxyHeaderResult {
   if (bytes.length < BINARY_HEAD_BYTES) return "incomplete";
   const [command, transport] = bytes.subarray(SIGNATURE.length);
   const length = BINARY_HEAD_BYTES + bytes.readUInt16BE(BINARY_HEAD_BYTES - 2);

@@ -27,7 +27,7 @@ export class Tunnel {
   #piecesBytes = 0;
   #stream: TunnelStream | undefined;
   /** Whether this side has yet to respond to an `open`. */
-  #isAsked = false;
+  #isOpenPending = false;
 
   /** The caller passes the socket's bytes to {@link receive}. */
   constructor(socket: Socket, owner: TunnelOwner) {
@@ -44,7 +44,7 @@ export class Tunnel {
   }
 
   get isIdle(): boolean {
-    return !this.#isAsked && this.#stream === undefined;
+    return !this.#isOpenPending && this.#stream === undefined;
   }
 
   receive(chunk: Buffer): void {
@@ -80,7 +80,7 @@ export class Tunnel {
   }
 
   #answer(type: number): void {
-    this.#isAsked = false;
+    this.#isOpenPending = false;
     this.socket.write(encodeFrame(type));
   }
 
@@ -103,7 +103,7 @@ export class Tunnel {
   #frame(type: number, payload: Buffer): void {
     const { onOpen } = this.#owner;
     if (type === FRAME.open && onOpen !== undefined && this.isIdle) {
-      this.#isAsked = true;
+      this.#isOpenPending = true;
       onOpen(this, payload.toString());
     } else if (this.#stream?.take(type, payload) !== true) this.socket.destroy();
   }

@@ -36,7 +36,7 @@ export class FailureLog {
 
   add(failure: Failure): void {
     const key = `${failure.route} ${failure.cause}`;
-    if (this.#lines.hasRoom(key)) {
+    if (this.#lines.hasCapacity(key)) {
       this.#lines.take(key);
       // A query often has secrets.
       const path = failure.path.slice(0, LOGGED_PATH_LENGTH_MAX).replace(/\?.*/s, "");

@@ -14,7 +14,7 @@ export class FairShareLimiter {
     this.#weight = weight;
   }
 
-  hasRoom(key: string): boolean {
+  hasCapacity(key: string): boolean {
     return (this.#counts.get(key) ?? 0) * this.#weight < this.#slots() - this.#taken;
   }
 
@@ -43,7 +43,7 @@ export class Quota {
 
   /** Acquires slots. Returns false if the quota is exhausted. */
   take(routeId: string, client: string, slots = 1): boolean {
-    if (!this.#routes.hasRoom(routeId) || !this.#clients.hasRoom(client)) return false;
+    if (!this.#routes.hasCapacity(routeId) || !this.#clients.hasCapacity(client)) return false;
     this.#routes.take(routeId, slots);
     this.#clients.take(client, slots);
     return true;

@@ -8,7 +8,7 @@ import type { RelayChange, RelayStats } from "../types.ts";
 import {
   addressOf,
   Client,
-  nameOf,
+  normalizeServerName,
   networkOf,
   plainAddress,
   type Remote,
@@ -28,7 +28,7 @@ const TICKET_KEYS_MS = 24 * 3_600_000;
 export class HttpProxy {
   readonly #model: Model;
   readonly #router: Router;
-  readonly #places: FairShareLimiter;
+  readonly #slots: FairShareLimiter;
   readonly #clients = new Set<Client>();
   /** Callbacks for pending TLS handshakes, keyed by the connection's endpoints, which a TLS socket shares with its underlying socket. */
   readonly #handshakes = new Map<string, (secure: TLSSocket) => void>();
@@ -44,7 +44,7 @@ export class HttpProxy {
       closeClients: () => this.#closeClients(),
     });
     this.#router.apply({ routes: { put: [...options.model.routes.values()] } });
-    this.#places = new FairShareLimiter(options.capacity.connections);
+    this.#slots = new FairShareLimiter(options.capacity.connections);
     // This server does not listen. It has no certificate of its own, so a handshake for any other name fails.
     this.#tls = createServer({
       ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
@@ -52,11 +52,12 @@ export class HttpProxy {
       ciphers:
         "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:ECDHE+AESGCM:ECDHE+CHACHA20",
       secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
-      SNICallback: (name, done) => done(null, this.#router.certificates.contextOf(nameOf(name))),
+      SNICallback: (name, done) =>
+        done(null, this.#router.certificates.contextOf(normalizeServerName(name))),
     })
       .on("tlsClientError", (_error, socket) => socket.destroy())
       .on("secureConnection", (socket) => {
-        const finish = this.#handshakes.get(endsOf(socket));
+        const finish = this.#handshakes.get(endpointsKey(socket));
         if (finish === undefined) socket.destroy();
         else finish(socket);
       });
@@ -123,13 +124,15 @@ export class HttpProxy {
   /** Counts the connection until it closes, or until the returned function is called. `undefined` at the connection limit. */
   #acquireSlot(socket: Socket, remote: Remote): (() => void) | undefined {
     // A proxy carries many clients, so it may use all slots.
-    const key = isProxy(remote, this.#model.proxies) ? endsOf(socket) : networkOf(remote.address);
-    if (!this.#places.hasRoom(key)) return undefined;
+    const key = isProxy(remote, this.#model.proxies)
+      ? endpointsKey(socket)
+      : networkOf(remote.address);
+    if (!this.#slots.hasCapacity(key)) return undefined;
     const release = (): void => {
       socket.off("close", release);
-      this.#places.release(key);
+      this.#slots.release(key);
     };
-    this.#places.take(key);
+    this.#slots.take(key);
     socket.on("close", release);
     return release;
   }
@@ -139,19 +142,19 @@ export class HttpProxy {
       this.#acceptPlain(this.#track(socket, remote));
       return;
     }
-    const ends = endsOf(socket);
+    const endpoints = endpointsKey(socket);
     const timer = setTimeout(() => socket.destroy(), HEAD_TIMEOUT_MS).unref();
     const forget = (): void => {
       clearTimeout(timer);
       socket.off("close", forget);
       // A new connection with the same addresses and ports may arrive before this one's `close` event.
-      if (this.#handshakes.get(ends) === finish) this.#handshakes.delete(ends);
+      if (this.#handshakes.get(endpoints) === finish) this.#handshakes.delete(endpoints);
     };
     const finish = (secure: TLSSocket): void => {
       forget();
       (secure.alpnProtocol === "h2" ? this.#http2 : this.#http1)(this.#track(secure, remote));
     };
-    this.#handshakes.set(ends, finish);
+    this.#handshakes.set(endpoints, finish);
     startTls(this.#tls, socket.on("close", forget));
   }
 
@@ -185,7 +188,7 @@ export class HttpProxy {
         exchange.tick();
         if ((exchange.blockedMs ?? 0) <= 2 * TICK_MS) continue;
         const { network } = exchange.origin;
-        if (slowReaders.hasRoom(network)) slowReaders.take(network);
+        if (slowReaders.hasCapacity(network)) slowReaders.take(network);
         else exchange.abort();
       }
     }
@@ -193,6 +196,6 @@ export class HttpProxy {
   }
 }
 
-function endsOf({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
+function endpointsKey({ remoteAddress, remotePort, localAddress, localPort }: Socket): string {
   return [remoteAddress, remotePort, localAddress, localPort].join(" ");
 }

@@ -23,7 +23,7 @@ export class ListenerPorts {
   readonly #open = new Map<string, OpenPort>();
   readonly #problems = new Map<string, RelayProblem>();
   /** IDs of the listeners that are bound to individual addresses instead of their wildcard address. */
-  readonly #spread = new Set<string>();
+  readonly #boundPerAddress = new Set<string>();
   /** Ports that a former relay had chosen. */
   readonly #preferred = new Map<string, number | undefined>();
 
@@ -38,7 +38,7 @@ export class ListenerPorts {
 
   /** Ids of the listeners whose ports could not be opened, or only at single addresses. */
   get failedIds(): string[] {
-    return [...new Set([...this.#problems.keys(), ...this.#spread])];
+    return [...new Set([...this.#problems.keys(), ...this.#boundPerAddress])];
   }
 
   get report(): PortsReport {
@@ -83,7 +83,7 @@ export class ListenerPorts {
       if (listener === undefined) continue;
       const preferred = listener.port === 0 ? this.#preferred.get(id) : undefined;
       if (!this.#open.has(id)) await this.#bind(listener, [preferred, listener.port]);
-      if (this.#spread.has(id) || this.#problems.get(id)?.code === "EADDRINUSE")
+      if (this.#boundPerAddress.has(id) || this.#problems.get(id)?.code === "EADDRINUSE")
         await this.#bindEach(listener, (addresses ??= ownAddresses()));
     }
     return ids
@@ -132,7 +132,7 @@ export class ListenerPorts {
       });
     }
     if (!this.#open.has(id)) return;
-    this.#spread.add(id);
+    this.#boundPerAddress.add(id);
     if (problem === undefined) this.#problems.delete(id);
     else this.#problems.set(id, problem);
   }
@@ -161,7 +161,7 @@ export class ListenerPorts {
     const hosts = [...(this.#open.get(id)?.sockets.keys() ?? [])];
     const removed = hosts.map((host) => this.#removeSocket(id, host));
     this.#open.delete(id);
-    this.#spread.delete(id);
+    this.#boundPerAddress.delete(id);
     await Promise.all(removed);
   }
 }

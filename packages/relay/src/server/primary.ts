@@ -76,7 +76,7 @@ class Primary {
       }
       hasResigned ||= request.type === "resign";
       void this.#enqueue(async () => {
-        sendJson(socket, { type: "reply", ...(await this.#answer(request)) });
+        sendJson(socket, { type: "reply", ...(await this.#handleRequest(request)) });
       });
     });
     const finish = (): void => {
@@ -90,7 +90,7 @@ class Primary {
     socket.on("end", finish).on("close", finish);
   }
 
-  async #answer(request: Request): Promise<Omit<Reply, "type">> {
+  async #handleRequest(request: Request): Promise<Omit<Reply, "type">> {
     switch (request.type) {
       case "hello":
         return { fingerprint: fingerprintOf(this.#settings), ports: this.#ports.report };
@@ -181,9 +181,9 @@ class Primary {
     await this.#enqueue(async () => {
       const change = new Model().changeTo(this.#forwarder.model.state);
       const credentials = this.#credentials;
-      await worker.ask({ type: "apply", change });
-      if (credentials !== undefined) await worker.ask({ type: "credentials", credentials });
-      for (const [request, server] of this.#ports.servers()) await worker.ask(request, server);
+      await worker.call({ type: "apply", change });
+      if (credentials !== undefined) await worker.call({ type: "credentials", credentials });
+      for (const [request, server] of this.#ports.servers()) await worker.call(request, server);
       this.#workers.add(worker);
       if (this.#isRetired) this.#workers.retire();
     });

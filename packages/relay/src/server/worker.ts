@@ -32,7 +32,7 @@ export function runWorker(command: readonly [string, ...string[]]): void {
   const servers = new Map<string, Server>();
   const measureLoad = createLoadMeter();
 
-  const answer = (request: WorkerRequest, server: Server | undefined): WorkerReply => {
+  const handleRequest = (request: WorkerRequest, server: Server | undefined): WorkerReply => {
     if (request.type === "ping") return {};
     if (request.type === "load") return { load: measureLoad() };
     if (request.type === "stats") return { stats: forwarder.stats };
@@ -59,7 +59,7 @@ export function runWorker(command: readonly [string, ...string[]]): void {
   };
 
   process.on("message", (request: WorkerRequest, server) => {
-    reply(answer(request, server as Server | undefined));
+    reply(handleRequest(request, server as Server | undefined));
   });
   // Without the primary, the worker serves its open connections and then ends.
   process.on("disconnect", () => {

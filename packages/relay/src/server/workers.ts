@@ -23,7 +23,7 @@ export class Workers {
   async start(): Promise<Worker> {
     const worker = new Worker(this.#command, () => this.#all.delete(worker));
     const timer = setTimeout(() => worker.child.kill("SIGKILL"), PROCESS_RESPONSE_TIMEOUT_MS);
-    await worker.ask({ role: "worker", command: this.#command });
+    await worker.call({ role: "worker", command: this.#command });
     clearTimeout(timer);
     worker.watch();
     return worker;
@@ -35,7 +35,7 @@ export class Workers {
 
   /** Sends the request to all workers. One that has ended replies with an empty object. */
   broadcast(request: WorkerRequest, server?: Server): Promise<WorkerReply[]> {
-    return Promise.all(Array.from(this.#all, (worker) => worker.ask(request, server)));
+    return Promise.all(Array.from(this.#all, (worker) => worker.call(request, server)));
   }
 
   /** Adds the counters of all workers to `own`. */
@@ -75,7 +75,7 @@ class Worker {
   watch(): void {
     if (!this.child.connected) return;
     const stop = watchProcess({
-      ping: () => this.ask({ type: "ping" }),
+      ping: () => this.call({ type: "ping" }),
       onFrozen: () => {
         const notice = `process ${this.child.pid ?? 0} is frozen; it is killed`;
         process.stderr.write(`${new Date().toISOString()} ${notice}\n`);
@@ -85,7 +85,7 @@ class Worker {
     this.child.once("disconnect", stop);
   }
 
-  async ask(request: object, server?: Server): Promise<WorkerReply> {
+  async call(request: object, server?: Server): Promise<WorkerReply> {
     if (!this.isRunning || !this.child.connected) return {};
     return new Promise((resolve) => {
       this.#waiting.push(resolve);

@@ -190,7 +190,7 @@ test("one key gets half of the places that others leave", () => {
   const shares = new FairShareLimiter(100);
   const fill = (key: string): number => {
     let count = 0;
-    for (; shares.hasRoom(key); count++) shares.take(key);
+    for (; shares.hasCapacity(key); count++) shares.take(key);
     return count;
   };
   expect(["a", "b", "c"].map(fill)).toEqual([50, 25, 13]);

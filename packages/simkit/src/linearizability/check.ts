@@ -31,7 +31,7 @@ export function checkLinearizable<State, Input, Output>(
   { statesMax = linearizationStatesMaxDefault }: { readonly statesMax?: number } = {},
 ): LinearizabilityResult<Input, Output> {
   let undecided: LinearizabilityResult<Input, Output> | undefined;
-  for (const [partition, operations] of partsOf(model, history)) {
+  for (const [partition, operations] of partitionHistory(model, history)) {
     const search = new Search(model, operations, statesMax);
     const outcome = search.run();
     if (outcome === "violation") return { kind: "violation", partition, ...search.deepest() };
@@ -40,7 +40,7 @@ export function checkLinearizable<State, Input, Output>(
   return undecided ?? { kind: "linearizable" };
 }
 
-function partsOf<Input, Output>(
+function partitionHistory<Input, Output>(
   model: Pick<SequentialModel<unknown, Input, Output>, "partition">,
   history: readonly Operation<Input, Output>[],
 ): Map<string, Operation<Input, Output>[]> {

@@ -67,7 +67,7 @@ export type VersionedInput =
 
 /**
  * `found`: result of a get · `absent`: the object does not exist · `written`: with the new version · `removed` ·
- * `refused`: the version was outdated, or the object already exists.
+ * `stepRefusedWrite`: the version was outdated, or the object already exists.
  * @sealed
  */
 export type VersionedOutput =
@@ -104,9 +104,10 @@ function stepVersioned(
   input: VersionedInput,
   output: VersionedOutput | undefined,
 ): VersionedObject | undefined {
-  if (input.kind === "get") return seen(state, output);
-  const fits = input.kind === "create" ? state.value === undefined : holds(state, input.version);
-  if (output?.kind === "refused") return refused(state, input);
+  if (input.kind === "get") return stepRead(state, output);
+  const fits =
+    input.kind === "create" ? state.value === undefined : matchesVersion(state, input.version);
+  if (output?.kind === "refused") return stepRefusedWrite(state, input);
   if (!fits) return output === undefined ? state : undefined;
   if (input.kind === "remove") {
     const removed = { ...state, value: undefined, version: input.version };
@@ -118,7 +119,7 @@ function stepVersioned(
   return { value: input.value, version: output.version, exact: true };
 }
 
-function holds({ value, version, exact }: VersionedObject, wanted: number): boolean {
+function matchesVersion({ value, version, exact }: VersionedObject, wanted: number): boolean {
   return value !== undefined && (exact ? wanted === version : wanted > version);
 }
 
@@ -126,19 +127,22 @@ function holds({ value, version, exact }: VersionedObject, wanted: number): bool
  * Checks a rejected write, which does not change the state. It is correct if the write did not match; with an inexact version, that is
  * always possible.
  */
-function refused(state: VersionedObject, input: VersionedInput): VersionedObject | undefined {
+function stepRefusedWrite(
+  state: VersionedObject,
+  input: VersionedInput,
+): VersionedObject | undefined {
   if (input.kind === "create") return state.value === undefined ? undefined : state;
-  const certain = input.kind !== "get" && state.exact && holds(state, input.version);
+  const certain = input.kind !== "get" && state.exact && matchesVersion(state, input.version);
   return certain ? undefined : state;
 }
 
-function seen(
+function stepRead(
   state: VersionedObject,
   output: VersionedOutput | undefined,
 ): VersionedObject | undefined {
   if (output === undefined) return state;
   if (output.kind === "absent") return state.value === undefined ? state : undefined;
   if (output.kind !== "found" || output.value !== state.value) return undefined;
-  if (!holds(state, output.version)) return undefined;
+  if (!matchesVersion(state, output.version)) return undefined;
   return { ...state, version: output.version, exact: true };
 }

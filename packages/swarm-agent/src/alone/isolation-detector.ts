@@ -22,13 +22,13 @@ const lastContactSchema = record<LastContact>({
   aloneSinceMs: optional(number()),
 });
 
-export interface ContactOptions {
+export interface IsolationDetectorOptions {
   readonly directory: string;
   readonly files: RecordFiles;
   /** Empty if the system has none. */
   readonly bootId: () => Promise<string>;
   /** Whether silence is normal: the manager is of an earlier release, or has refused this node permanently. */
-  readonly expectsNothing: () => boolean;
+  readonly isSilenceExpected: () => boolean;
   readonly clock: AgentClock;
   readonly logger: AgentLogger;
   readonly emit: (event: AgentEvent) => void;
@@ -36,7 +36,7 @@ export interface ContactOptions {
 
 /** Decides whether the agent is isolated: whether it has not heard from a manager with a quorum for a while. */
 export class IsolationDetector {
-  readonly #options: ContactOptions;
+  readonly #options: IsolationDetectorOptions;
   readonly #path: string;
   #bootId = "";
   #last: LastContact = { bootId: "" };
@@ -48,7 +48,7 @@ export class IsolationDetector {
   #aloneSinceMs: number | undefined;
   #saved = Promise.resolve();
 
-  constructor(options: ContactOptions) {
+  constructor(options: IsolationDetectorOptions) {
     this.#options = options;
     this.#path = join(options.directory, "contact.json");
   }
@@ -75,7 +75,7 @@ export class IsolationDetector {
   }
 
   /** Records contact with a manager. Call it with each message that only a manager with a quorum sends. */
-  heard(): void {
+  recordContact(): void {
     const sinceMs = this.#aloneSinceMs;
     this.#heardAtMs = this.#options.clock.now();
     this.#checkAfter(FIRST_CONTACT_CHECK_MS, 0);
@@ -91,13 +91,13 @@ export class IsolationDetector {
     this.#timer?.cancel();
     if (this.#stopped?.aborted !== false) return;
     this.#timer = this.#options.clock.setTimer(delayMs, () => {
-      if (this.#options.expectsNothing()) this.heard();
-      else if (silentMs + delayMs > ISOLATED_AFTER_MS) this.#becomeAlone();
+      if (this.#options.isSilenceExpected()) this.recordContact();
+      else if (silentMs + delayMs > ISOLATED_AFTER_MS) this.#becomeIsolated();
       else this.#checkAfter(CONTACT_CHECK_MS, silentMs + delayMs);
     });
   }
 
-  #becomeAlone(): void {
+  #becomeIsolated(): void {
     const sinceMs = this.#heardAtMs ?? this.#last.aloneSinceMs ?? this.#startedAtMs;
     this.#aloneSinceMs = sinceMs;
     this.#save({ ...this.#last, aloneSinceMs: sinceMs });

@@ -24,15 +24,15 @@ export interface OutageContext {
 }
 
 /** Why a task must not start without managers, or `undefined` if it may. */
-export function whyWaiting(task: Task, now: OutageContext): string | undefined {
-  if (now.resumeTasks === "all") return undefined;
+export function whyWaiting(task: Task, outage: OutageContext): string | undefined {
+  if (outage.resumeTasks === "all") return undefined;
   const risk = riskOf(task);
-  if (risk !== undefined && (now.isRebooted || now.wasFoundStopped || now.isCutOff))
+  if (risk !== undefined && (outage.isRebooted || outage.wasFoundStopped || outage.isCutOff))
     return (
       `waiting for the managers: it ${risk}, and another node may run its replacement. ` +
       "If none does, run the node with --resume-tasks all"
     );
-  if (now.isRebooted && now.resumeTasks === "none")
+  if (outage.isRebooted && outage.resumeTasks === "none")
     return "waiting for the managers after a reboot. To start it without them, run the node with --resume-tasks safe";
   return undefined;
 }

@@ -1,5 +1,5 @@
 import { forwardAbort, onAbort, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, checkTimers } from "../clock.ts";
+import { type AgentClock, coalescedTimers } from "../clock.ts";
 
 /** Runs `work` after each pause of about `intervalMs`, until `signal` is aborted. Errors are ignored: the next run tries again. */
 export async function repeat(
@@ -7,7 +7,7 @@ export async function repeat(
   work: () => unknown,
 ): Promise<void> {
   for (;;) {
-    await sleep(checkTimers(clock), intervalMs, signal);
+    await sleep(coalescedTimers(clock), intervalMs, signal);
     if (signal.aborted) return;
     try {
       await work();
@@ -38,7 +38,7 @@ export async function withScope<T>(
 }
 
 /** Returns a function that runs at most `count` operations concurrently, in call order. */
-export function atMost(count: number): <T>(work: () => Promise<T>) => Promise<T> {
+export function createConcurrencyLimiter(count: number): <T>(work: () => Promise<T>) => Promise<T> {
   const waiting: (() => void)[] = [];
   let free = count;
   return async (work) => {

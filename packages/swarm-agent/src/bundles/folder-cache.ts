@@ -39,7 +39,7 @@ export class FolderCache {
     fill: (folder: string) => Promise<void>,
   ): Promise<void> {
     const folder = this.folderOf(digest);
-    return this.#alone(folder, signal, async (draft) => {
+    return this.#withFolderLock(folder, signal, async (draft) => {
       if (!(await isIntact(folder))) {
         await remove(folder, draft);
         await mkdir(draft, { recursive: true, mode: 0o700 });
@@ -66,7 +66,7 @@ export class FolderCache {
   async sweep(signal: AbortSignal): Promise<void> {
     for (const name of (await readdir(this.directory).catch(ignoreMissing)) ?? []) {
       const folder = join(this.directory, name.replace(/\.draft$/, ""));
-      await this.#alone(folder, signal, async (draft) => {
+      await this.#withFolderLock(folder, signal, async (draft) => {
         const usedAtMs = (await stat(folder).catch(ignoreMissing))?.mtimeMs ?? -Infinity;
         if (this.#clock.now() - usedAtMs > BUNDLE_KEPT_MS) await remove(folder, draft);
       }).catch(() => signal.throwIfAborted());
@@ -88,7 +88,7 @@ export class FolderCache {
     );
   }
 
-  async #alone(
+  async #withFolderLock(
     folder: string,
     signal: AbortSignal,
     work: (draft: string) => Promise<void>,

@@ -76,7 +76,7 @@ export class SafeTreeWriter {
       else if (entry.isDirectory()) {
         await this.addFolder(name, await stat(join(root, name)));
         await this.addTree(root, name);
-      } else await this.#add(name, (path) => share(join(root, name), path));
+      } else await this.#add(name, (path) => linkOrCopy(join(root, name), path));
     }
   }
 
@@ -100,7 +100,7 @@ async function makeFolder(path: string): Promise<void> {
   await chmod(path, 0o755);
 }
 
-async function share(from: string, to: string): Promise<void> {
+async function linkOrCopy(from: string, to: string): Promise<void> {
   await link(from, to).catch(async () => {
     await copyFile(from, to, constants.COPYFILE_EXCL);
     await keepPrivate(to, await stat(from));

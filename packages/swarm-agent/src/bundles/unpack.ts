@@ -14,7 +14,7 @@ export async function readLayers(
   content: AsyncIterable<Uint8Array>,
 ): Promise<readonly BlobReference[]> {
   const parts: Uint8Array[] = [];
-  for await (const chunk of checked({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content))
+  for await (const chunk of verifyBlob({ digest, size: BUNDLE_MANIFEST_BYTES_MAX }, content))
     parts.push(chunk);
   const manifest: unknown = JSON.parse(Buffer.concat(parts).toString());
   const layers = listAt(manifest, "layers").map((layer) => ({
@@ -36,7 +36,7 @@ export async function unpackLayer(
   tree: SafeTreeWriter,
 ): Promise<void> {
   const parser = extract();
-  const source = Readable.from(checked(layer, content), { objectMode: false });
+  const source = Readable.from(verifyBlob(layer, content), { objectMode: false });
   source.on("error", (error) => parser.destroy(error)).pipe(parser);
   try {
     for await (const entry of parser) {
@@ -56,7 +56,7 @@ export async function unpackLayer(
   }
 }
 
-async function* checked(
+async function* verifyBlob(
   { digest, size }: BlobReference,
   content: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {

@@ -12,7 +12,7 @@ import { Journal, type JournalEntry } from "./journal.ts";
 export const GROUPS = ["networks", "secrets"] as const;
 export type Group = (typeof GROUPS)[number];
 
-export interface StoredCopyOptions {
+export interface DependencyCacheOptions {
   /** For the log. */
   readonly place: "memory" | "disk";
   readonly files: RecordFiles;
@@ -31,14 +31,14 @@ export interface StoredCopyOptions {
 
 /** Keeps a copy of the dependencies in a folder. It writes in the background, one file at a time. No method rejects. */
 export class DependencyCache {
-  readonly #options: StoredCopyOptions;
+  readonly #options: DependencyCacheOptions;
   readonly #journals: Readonly<Record<Group, Journal>>;
   readonly #unwritten = new Map<Group, Set<string> | "all">();
   readonly #closed = new AbortController();
   #writing: Promise<void> | undefined;
   #hasFailed = false;
 
-  constructor(options: StoredCopyOptions) {
+  constructor(options: DependencyCacheOptions) {
     const journal = (group: Group): Journal =>
       new Journal(options.files, join(options.folder, group));
     this.#options = options;
@@ -55,7 +55,7 @@ export class DependencyCache {
   }
 
   /** Marks an item as changed. Without a key, the whole group is rewritten. */
-  note(group: Group, key?: string): void {
+  markDirty(group: Group, key?: string): void {
     if (this.#closed.signal.aborted) return;
     const keys = this.#unwritten.get(group) ?? new Set();
     // Falling back to a full rewrite also bounds the set of pending keys while the disk hangs.
@@ -83,7 +83,7 @@ export class DependencyCache {
         await this.#write();
         this.#hasFailed = false;
       } catch (error) {
-        await this.#failed(error);
+        await this.#handleWriteFailure(error);
       }
     }
     this.#writing = undefined;
@@ -121,13 +121,13 @@ export class DependencyCache {
   }
 
   /** Handles a failed write by deleting the stale copy. The next process would otherwise apply it over the kernel's newer state. */
-  async #failed(error: unknown): Promise<void> {
+  async #handleWriteFailure(error: unknown): Promise<void> {
     const { place, logger, hasChanged } = this.#options;
     const message = "could not store the node's networks and secrets; it is retried";
     if (!this.#hasFailed) logger.warn(message, { place, error: textOf(error) });
     this.#hasFailed = true;
     if (hasChanged()) await this.remove();
     this.#unwritten.clear();
-    for (const group of GROUPS) this.note(group);
+    for (const group of GROUPS) this.markDirty(group);
   }
 }

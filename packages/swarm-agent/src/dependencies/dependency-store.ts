@@ -88,7 +88,7 @@ export class DependencyStore {
     const allowed = this.#options.secretsOnDisk?.() ?? "issued-keys";
     if (!this.#hasItems || allowed === this.#allowed) return;
     this.#allowed = allowed;
-    this.#disk.note("secrets");
+    this.#disk.markDirty("secrets");
   }
 
   /** Flushes pending writes, with a short timeout. */
@@ -110,7 +110,7 @@ export class DependencyStore {
     Object.assign(this.#items, items);
     this.#hasItems = true;
     this.checkSecretsOnDisk();
-    for (const group of GROUPS) this.#note(group);
+    for (const group of GROUPS) this.#markDirty(group);
   }
 
   #set(key: string, item: Dependency | undefined): void {
@@ -118,12 +118,12 @@ export class DependencyStore {
     if (item === undefined) this.#items[group].delete(key);
     else this.#items[group].set(key, item);
     // A removed secret must not stay in an earlier file of the journal.
-    this.#note(group, item === undefined && group === "secrets" ? undefined : key);
+    this.#markDirty(group, item === undefined && group === "secrets" ? undefined : key);
   }
 
-  #note(group: Group, key?: string): void {
-    this.#memory?.note(group, key);
-    this.#disk.note(group, key);
+  #markDirty(group: Group, key?: string): void {
+    this.#memory?.markDirty(group, key);
+    this.#disk.markDirty(group, key);
   }
 }
 

@@ -2,7 +2,7 @@
 // shows the loss, since it may have stray files or an old copy. So the node remembers which mount had the data.
 import { resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { atMost, repeat } from "../base/waits.ts";
+import { createConcurrencyLimiter, repeat } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import { type AgentLogger, silentLogger } from "../events.ts";
@@ -39,7 +39,7 @@ export interface DataLocation {
 export class KnownDisks {
   readonly #options: KnownDisksOptions;
   readonly #folder: string | undefined;
-  readonly #inTurn = atMost(1);
+  readonly #serialize = createConcurrencyLimiter(1);
   /** The locations on data disks that were empty at the last check. */
   readonly #empty = new Map<string, DataLocation>();
   #opened: AbortController | undefined;
@@ -54,9 +54,9 @@ export class KnownDisks {
   }
 
   /** Describes a missing disk of these locations, and how to proceed without it. Records the disks that are mounted. */
-  async findMissing(places: readonly DataLocation[]): Promise<string | undefined> {
-    for (const place of places) {
-      const missing = await this.#check(place);
+  async findMissing(locations: readonly DataLocation[]): Promise<string | undefined> {
+    for (const location of locations) {
+      const missing = await this.#check(location);
       if (missing !== undefined) return missing;
     }
     return undefined;
@@ -80,8 +80,8 @@ export class KnownDisks {
     const { clock } = this.#options;
     const { signal } = this.#opened;
     void repeat({ clock, intervalMs: EMPTY_FOLDERS_CHECK_MS, signal }, async () => {
-      for (const place of [...this.#empty.values()])
-        if ((await isEmptyFolder(place.path)) !== true) await this.#check(place);
+      for (const location of [...this.#empty.values()])
+        if ((await isEmptyFolder(location.path)) !== true) await this.#check(location);
     });
   }
 
@@ -89,23 +89,23 @@ export class KnownDisks {
     this.#opened?.abort();
   }
 
-  async #check(place: DataLocation): Promise<string | undefined> {
+  async #check(location: DataLocation): Promise<string | undefined> {
     if (this.#folder === undefined) return undefined;
-    this.#empty.delete(place.name);
-    const status = await locate(this.#options.machine ?? localDiskProbe, place.path);
+    this.#empty.delete(location.name);
+    const status = await locate(this.#options.machine ?? localDiskProbe, location.path);
     const records = await readRecords(this.#folder);
-    const before = records.get(place.name);
-    const loss = (before && lossOf(before, status, place)) ?? lossAbove(status, records);
+    const before = records.get(location.name);
+    const loss = (before && lossOf(before, status, location)) ?? lossAbove(status, records);
     if (loss !== undefined) {
-      const what = place.name.startsWith("/") ? place.name : `volume ${place.name}`;
+      const what = location.name.startsWith("/") ? location.name : `volume ${location.name}`;
       const use = what === loss.mountPoint ? "" : `, and ${what} belongs on it`;
       const file = recordFileOf(this.#folder, loss.mountPoint);
       return `the disk at ${loss.mountPoint} ${loss.state}${use}. To continue without that disk, delete ${file} on the node`;
     }
     const record = recordOf(status, before);
     if (record?.hadFiles === false && status.content === "empty")
-      this.#empty.set(place.name, place);
-    if (!isDeepStrictEqual(record, before)) await this.#store(place.name, record);
+      this.#empty.set(location.name, location);
+    if (!isDeepStrictEqual(record, before)) await this.#store(location.name, record);
     return undefined;
   }
 
@@ -113,7 +113,7 @@ export class KnownDisks {
   async #store(name: string, record: DiskRecord | undefined): Promise<void> {
     const folder = this.#folder;
     if (folder === undefined) return;
-    await this.#inTurn(async () => {
+    await this.#serialize(async () => {
       const before = (await readRecords(folder)).get(name);
       if (record !== undefined)
         await writeRecord(recordFileOf(folder, record.mountPoint), name, record);

@@ -26,13 +26,13 @@ export interface DiskProbe {
   /** Empty on a system without `/proc`. */
   mounts(): Promise<readonly Mount[]>;
   /** When the folder was created. */
-  birthOf(folder: string): Promise<string | undefined>;
+  readBirthTime(folder: string): Promise<string | undefined>;
 }
 
 /** The machine that this process runs on. */
 export const localDiskProbe: DiskProbe = {
   mounts: () => Promise.resolve().then(readMounts),
-  birthOf: async (folder) => {
+  readBirthTime: async (folder) => {
     const stats = await stat(folder, { bigint: true }).catch(() => undefined);
     return stats === undefined || stats.birthtimeNs === 0n ? undefined : String(stats.birthtimeNs);
   },
@@ -62,7 +62,7 @@ export async function locate(machine: DiskProbe, path: string): Promise<PathStat
     realPath,
     mountPoint,
     isOnRootDisk: mount?.device === mountAt(mounts, "/")?.device,
-    identity: hasIdentity ? await machine.birthOf(mountPoint) : undefined,
+    identity: hasIdentity ? await machine.readBirthTime(mountPoint) : undefined,
     content,
     mountPoints: mounts.filter((each) => each.type !== "autofs").map(({ directory }) => directory),
   };

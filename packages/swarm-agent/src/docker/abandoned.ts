@@ -20,20 +20,20 @@ export async function endAbandonedContainers(options: DockerExecutorOptions): Pr
   const engine = new EngineClient(socketPath, clock);
   const own = `${NODE_LABEL}=${options.nodeId}`;
   const errors: unknown[] = [];
-  const note = (error: unknown): void => void errors.push(error);
+  const recordError = (error: unknown): void => void errors.push(error);
   const running = await listContainers(engine, { label: [own, TASK_LABEL], status: ["running"] });
   const grace = { graceSeconds: ABANDONED_GRACE_SECONDS };
   // A container that fails to stop is killed when it is removed.
   await Promise.allSettled(running.map(({ id }) => stopContainer(engine, id, grace)));
   for (const taskId of (await executor.heldTaskIds?.()) ?? [])
-    await executor.discard?.(taskId).catch(note);
+    await executor.discard?.(taskId).catch(recordError);
   const answer = await engine.call("GET", "/networks", { query: { filters: { label: [own] } } });
   const names = new Set(listAt(answer).map((network) => textAt(network, "Name")));
   for (const { id, endpoints } of names.size === 0 ? [] : await listPlainContainers(engine)) {
     const body = { Container: id, Force: true };
     for (const name of endpoints.map(({ networkId }) => engineNetworkName(networkId)))
       if (names.has(name))
-        await engine.call("POST", `/networks/${name}/disconnect`, { body }).catch(note);
+        await engine.call("POST", `/networks/${name}/disconnect`, { body }).catch(recordError);
   }
   await executor.removeUnused?.();
   await executor.removeBundles?.();

@@ -8,7 +8,7 @@ import { ignoreCodes, isAccessible } from "../system/files.ts";
 import { EXT4_STOPPED, readMounts, readOnlyCause } from "../system/mount-table.ts";
 import { LIST_INTERVAL_MS } from "./limits.ts";
 import { findClosedNetworks } from "./networks/engine-networks.ts";
-import type { ExecutorParts } from "./parts.ts";
+import type { DockerDependencies } from "./dependencies.ts";
 
 /** Checks the disk of the Engine's root folder without writing to it, and describes any problem. Also returns `undefined` if this process cannot see the folder. */
 async function checkRootDisk(root: string, hadProblem: boolean): Promise<string | undefined> {
@@ -29,26 +29,26 @@ async function hasFailedExt4(path: string): Promise<boolean> {
   return hasAny && readOnlyCause(mounts, await realpath(path)) === "failed";
 }
 
-type Parts = Pick<
-  ExecutorParts,
+type Dependencies = Pick<
+  DockerDependencies,
   "engine" | "watch" | "images" | "pruneImages" | "clock" | "logger"
 >;
 
 /** The problems of the Engine: it does not respond, its disk is full or read-only, or its firewall drops traffic. */
 export class EngineConditions {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   #diskProblem: string | undefined;
   #firewall: NodeCondition | undefined;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
   }
 
   current(): readonly NodeCondition[] {
-    const away = this.#parts.watch.problem();
+    const engineProblem = this.#deps.watch.problem();
     const disk = this.#diskProblem;
     return [
-      ...(away === undefined ? [] : [{ kind: "engine", message: away } as const]),
+      ...(engineProblem === undefined ? [] : [{ kind: "engine", message: engineProblem } as const]),
       ...(disk === undefined ? [] : [{ kind: "disk", subject: "engine", message: disk } as const]),
       ...(this.#firewall === undefined ? [] : [this.#firewall]),
     ];
@@ -56,7 +56,7 @@ export class EngineConditions {
 
   /** Checks the networks of an Engine with nftables until `signal` is aborted. */
   async watchFirewall(nodeId: string, onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { engine, watch, clock } = this.#parts;
+    const { engine, watch, clock } = this.#deps;
     await repeat({ clock, intervalMs: LIST_INTERVAL_MS, signal }, async () => {
       const found =
         watch.info()?.usesNftables === true
@@ -70,7 +70,7 @@ export class EngineConditions {
 
   /** Checks the disk until `signal` is aborted. */
   async watchDisk(onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { watch, clock, logger } = this.#parts;
+    const { watch, clock, logger } = this.#deps;
     let root = "";
     await repeat({ clock, intervalMs: DISK_CHECK_INTERVAL_MS, signal }, async () => {
       root = watch.info()?.rootFolder ?? root;
@@ -81,13 +81,13 @@ export class EngineConditions {
       else logger.warn(problem);
       onChange();
       // Prune now. Normally a failed container creation triggers pruning, but a node with this condition is assigned no more containers.
-      if (problem !== undefined) await pruneIfWanted(this.#parts);
+      if (problem !== undefined) await pruneIfWanted(this.#deps);
     });
   }
 }
 
 /** Removes unused images from a full disk, if the options ask for it. Never rejects. */
-export async function pruneIfWanted({ pruneImages, images, logger }: Parts): Promise<void> {
+export async function pruneIfWanted({ pruneImages, images, logger }: Dependencies): Promise<void> {
   if (!pruneImages) return;
   logger.warn("the disk is full: removing unused images");
   await images.prune().catch((error: unknown) => {

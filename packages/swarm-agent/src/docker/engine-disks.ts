@@ -12,7 +12,7 @@ import { readEngineInfo } from "./engine/info.ts";
 import { type EngineVolume, inspectVolume } from "./engine/volumes.ts";
 import type { EngineWatch } from "./engine/watch.ts";
 
-interface Parts {
+interface Dependencies {
   readonly engine: EngineClient;
   readonly watch: Pick<EngineWatch, "info">;
   readonly node: TemplateNode;
@@ -24,18 +24,18 @@ type DataMount = Omit<Mount, "target">;
 /** Finds the folders behind the volumes and mounts of containers, and checks that their disks are mounted. */
 export class EngineDisks {
   readonly known: KnownDisks;
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
 
-  constructor(parts: Parts) {
-    this.#parts = parts;
-    this.known = parts.known;
+  constructor(deps: Dependencies) {
+    this.#deps = deps;
+    this.known = deps.known;
   }
 
   /** As `Executor.missingDiskOf`. @throws ExecutorError */
   async missingDiskOf(task: Task, signal: AbortSignal): Promise<string | undefined> {
     const kept = task.status.volumes ?? task.keptVolumes ?? [];
     const mounts = [
-      ...dataMountsOf(task, this.#parts.node),
+      ...dataMountsOf(task, this.#deps.node),
       ...kept.map(({ name }) => mountOf(name)),
     ];
     try {
@@ -81,7 +81,7 @@ export class EngineDisks {
     if (!this.known.isEnabled) return undefined;
     if (mount.type === "bind") return this.known.findMissing(hostLocationOf(mount, task));
     const { source: name } = mount;
-    const volume = await inspectVolume(this.#parts.engine, name, signal);
+    const volume = await inspectVolume(this.#deps.engine, name, signal);
     // The Engine ignores the options of a mount if the volume exists.
     const hostPlaces = hostLocationOf(
       volume === undefined ? mount : withOptionsOf(volume, mount),
@@ -107,7 +107,7 @@ export class EngineDisks {
   }
 
   async #futureFolderOf(name: string, signal = new AbortController().signal): Promise<string> {
-    const { engine, watch } = this.#parts;
+    const { engine, watch } = this.#deps;
     const { rootFolder } = watch.info() ?? (await readEngineInfo(engine, signal));
     return join("/", rootFolder, "volumes", name, "_data");
   }

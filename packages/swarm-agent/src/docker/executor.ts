@@ -31,7 +31,7 @@ import { LogLimits } from "./logs/log-limits.ts";
 import { EngineNetworks } from "./networks/engine-networks.ts";
 import { SOCKET_PATH_DEFAULT, validateDockerOptions } from "./options.ts";
 import type { DockerExecutorOptions } from "./options.ts";
-import type { ExecutorParts } from "./parts.ts";
+import type { DockerDependencies } from "./dependencies.ts";
 import { PauseRegistry } from "./pauses/pauses.ts";
 import { ExitPoll } from "./processes/exit-poll.ts";
 import { createLocalProcesses } from "./processes/local-processes.ts";
@@ -56,13 +56,13 @@ export interface DockerExecutor extends Executor {
  */
 export function createDockerExecutor(options: DockerExecutorOptions): DockerExecutor {
   validateDockerOptions(options);
-  const parts = createParts(options);
-  const { bundles, disks, engine, images, watch } = parts;
+  const deps = createDependencies(options);
+  const { bundles, disks, engine, images, watch } = deps;
   const ownLabel = `${NODE_LABEL}=${options.nodeId}`;
-  const conditions = new EngineConditions(parts);
-  const stopEnded = createStrayContainerStopper(parts, options.nodeId);
+  const conditions = new EngineConditions(deps);
+  const stopEnded = createStrayContainerStopper(deps, options.nodeId);
   let openVolumes: OpenVolumes | undefined;
-  const inventory = new VolumeInventory(parts);
+  const inventory = new VolumeInventory(deps);
   let data: EngineData | undefined;
   let isOver: ((taskId: string) => boolean) | undefined;
   let opened: AbortController | undefined;
@@ -70,25 +70,25 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
     name: "docker",
     supports: (task) => executorFor(task.spec.container.image) === "docker",
     controller: (task, context) =>
-      Promise.resolve(new ContainerController({ task, context, parts })),
+      Promise.resolve(new ContainerController({ task, context, deps })),
     reset: (task) => retainPreviousContainer(engine, task),
     missingDiskOf: (task, { signal }) => disks.missingDiskOf(task, signal),
     attach: (task, streams) => attach(engine, task, streams),
-    heldTaskIds: () => heldTaskIds(parts, ownLabel),
+    heldTaskIds: () => heldTaskIds(deps, ownLabel),
     runningContainers: (step) => listRunningContainers(engine, options.nodeId, step),
-    discard: (taskId) => discard(parts, ownLabel, taskId),
-    removeUnused: () => parts.engineNetworks.removeUnused(),
+    discard: (taskId) => discard(deps, ownLabel, taskId),
+    removeUnused: () => deps.engineNetworks.removeUnused(),
     volumes: async ({ signal }) => {
       const { createVolumeAccess } = await import("./volume-access.ts");
-      openVolumes ??= createVolumeAccess(parts, options.nodeId);
+      openVolumes ??= createVolumeAccess(deps, options.nodeId);
       return openVolumes(signal);
     },
     data: async () => {
       const { EngineData } = await import("./data/engine-data.ts");
-      return (data ??= new EngineData(parts, (taskId) => isOver?.(taskId) === true));
+      return (data ??= new EngineData(deps, (taskId) => isOver?.(taskId) === true));
     },
     openAttachments: async (attachmentOptions) =>
-      new (await import("./attachments/attachments.ts")).Attachments(parts, attachmentOptions),
+      new (await import("./attachments/attachments.ts")).Attachments(deps, attachmentOptions),
     open: async ({ onChange, hasEnded, keepLog }) => {
       [isOver, engine.keepLog] = [hasEnded, keepLog];
       opened?.abort();
@@ -98,7 +98,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       disks.known.open();
       void conditions.watchDisk(onChange, signal);
       void conditions.watchFirewall(options.nodeId, onChange, signal);
-      const hourly = { clock: parts.clock, intervalMs: STORED_IMAGE_CHECK_MS, signal };
+      const hourly = { clock: deps.clock, intervalMs: STORED_IMAGE_CHECK_MS, signal };
       if (options.artifacts !== undefined) void repeat(hourly, () => images.stored.removeUnused());
       const onRunning = (taskId: string): void => {
         if (hasEnded?.(taskId) === true) void stopEnded(taskId);
@@ -110,7 +110,7 @@ export function createDockerExecutor(options: DockerExecutorOptions): DockerExec
       await Promise.all([
         watch.open({ onChange: onEngineChange, onRunning }),
         inventory.open(onChange, signal),
-        parts.pauses.open(),
+        deps.pauses.open(),
       ]);
     },
     removeBundles: () => removeBundlesAtEngine(engine, options.nodeId),
@@ -130,21 +130,24 @@ async function attach(engine: EngineClient, task: Task, options: AttachOptions) 
   return (await import("./access/attach.ts")).attachContainer(engine, task, options);
 }
 
-async function heldTaskIds({ engine, files }: ExecutorParts, ownLabel: string): Promise<string[]> {
+async function heldTaskIds(
+  { engine, files }: DockerDependencies,
+  ownLabel: string,
+): Promise<string[]> {
   const containers = await listContainers(engine, { label: [ownLabel] });
   const ids = containers.flatMap(({ labels }) => labels.get(TASK_LABEL) ?? []);
   return [...new Set([...ids, ...(await files.taskIds())])];
 }
 
-async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): Promise<void> {
-  const { engine, files } = parts;
+async function discard(deps: DockerDependencies, ownLabel: string, taskId: string): Promise<void> {
+  const { engine, files } = deps;
   try {
     const label = [ownLabel, `${TASK_LABEL}=${taskId}`];
     for (const container of await listContainers(engine, { label })) {
       // Without the task's record, it is unknown whether its anonymous volumes must survive, so keep them for any container of a stack.
       const keepsVolumes = container.labels.has(STACK_LABEL);
       await removeContainer(engine, container.id, { keepsVolumes });
-      await parts.engineNetworks.release(taskId, container.networks);
+      await deps.engineNetworks.release(taskId, container.networks);
     }
   } catch (error) {
     throw toStepError(error, "stop-failed", "removing container failed: ");
@@ -153,7 +156,7 @@ async function discard(parts: ExecutorParts, ownLabel: string, taskId: string): 
   await files.remove(taskId);
 }
 
-function createParts(options: DockerExecutorOptions): ExecutorParts {
+function createDependencies(options: DockerExecutorOptions): DockerDependencies {
   const { nodeId, clock = createSystemClock(), logger = silentLogger, apiSockets = [] } = options;
   const socketPath = options.socketPath ?? SOCKET_PATH_DEFAULT;
   const engine = new EngineClient(socketPath, clock);

@@ -1,6 +1,6 @@
 import type { VolumeAccess } from "@waggle/swarm-state";
 import { EngineCopies } from "./copies/engine-copies.ts";
-import type { ExecutorParts } from "./parts.ts";
+import type { DockerDependencies } from "./dependencies.ts";
 import { EngineVolumes } from "./volumes/engine-volumes.ts";
 import { FolderVolumes } from "./volumes/folder-volumes.ts";
 import { VolumeLocks } from "./volumes/locks.ts";
@@ -9,11 +9,11 @@ import { VolumeLocks } from "./volumes/locks.ts";
 export type OpenVolumes = (signal: AbortSignal) => VolumeAccess;
 
 /** Connects the three ways to copy a volume: through the Engine, with GNU tar, and by changed blocks. */
-export function createVolumeAccess(parts: ExecutorParts, nodeId: string): OpenVolumes {
+export function createVolumeAccess(deps: DockerDependencies, nodeId: string): OpenVolumes {
   const locks = new VolumeLocks();
-  const folders = new FolderVolumes(parts, nodeId, locks);
-  const volumes = new EngineVolumes(parts, nodeId, locks, folders);
-  const copies = new EngineCopies(parts, folders);
+  const folders = new FolderVolumes(deps, nodeId, locks);
+  const volumes = new EngineVolumes(deps, nodeId, locks, folders);
+  const copies = new EngineCopies(deps, folders);
   return (signal) => {
     const throughEngine = volumes.access(signal);
     return {
@@ -22,9 +22,9 @@ export function createVolumeAccess(parts: ExecutorParts, nodeId: string): OpenVo
       copies: copies.access(signal),
       points: copies.points(signal),
       inspect: async (name) => {
-        await parts.disks.requireDiskOf(name);
+        await deps.disks.requireDiskOf(name);
         // Each move, import and export begins here, so this is the time to clean up after a crash.
-        await folders.settle();
+        await folders.recoverStagingVolumes();
         void copies.removeForgotten();
         return throughEngine.inspect(name);
       },

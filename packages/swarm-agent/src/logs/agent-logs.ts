@@ -7,14 +7,14 @@ import { hasLog } from "./log-retainer.ts";
 import { createMatcher } from "./scan.ts";
 import { type LogSource, searchSources } from "./search.ts";
 import {
-  findKeptSource,
-  guarded,
+  findRetainedSource,
+  withFailureReporting,
   type HeldTask,
   heldSource,
-  keptSource,
+  retainedSource,
   meansNoLog,
   withRetainedFallback,
-  permitted,
+  filterPermittedLogs,
 } from "./sources.ts";
 import type { RetainedLogStore } from "./store.ts";
 
@@ -44,7 +44,9 @@ export class AgentLogs implements NodeLogs {
     const sources = await this.#select(search, signal, problems);
     // Fix the end time, so that no lines are added between counting the tail and reading it.
     const untilMs = search.untilMs ?? (search.tail === undefined ? undefined : clock.now() + 1);
-    const readable = sources.map((source) => guarded(source, { clock, signal, problems }));
+    const readable = sources.map((source) =>
+      withFailureReporting(source, { clock, signal, problems }),
+    );
     yield* searchSources(readable, { ...search, untilMs });
     for (const problem of problems) yield { problem };
   }
@@ -52,7 +54,7 @@ export class AgentLogs implements NodeLogs {
   /** The log of one task. @throws AgentError `task-unknown`. */
   read(taskId: string, options: LogOptions & Pick<LogSearch, "text">): AsyncGenerator<LogLine> {
     return withRetainedFallback(this.#readHeld(taskId, options), async () => {
-      const kept = await findKeptSource(this.#options.store, taskId).catch(() => undefined);
+      const kept = await findRetainedSource(this.#options.store, taskId).catch(() => undefined);
       return kept && linesOf(kept, options);
     });
   }
@@ -103,9 +105,9 @@ export class AgentLogs implements NodeLogs {
       problems.add(`retained logs: ${textOf(error)}`);
       return [];
     });
-    for (const log of permitted(kept, rights))
+    for (const log of filterPermittedLogs(kept, rights))
       if (!taken.has(log.name) && selectsLog(search, log.origin))
-        sources.push(keptSource(store, log));
+        sources.push(retainedSource(store, log));
     return sources;
   }
 }

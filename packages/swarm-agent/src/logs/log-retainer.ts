@@ -43,7 +43,7 @@ export class LogRetainer {
   }
 
   /** Retains a task's log before the task is removed. Implements `keepLog` of `Executor.open`. */
-  async early(held: HeldTask | undefined): Promise<void> {
+  async retainEarly(held: HeldTask | undefined): Promise<void> {
     if (held !== undefined && hasEnded({ status: held.status() }))
       await this.#keep(held, KEEP_EARLY_MS_MAX);
   }

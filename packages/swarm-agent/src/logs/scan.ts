@@ -1,6 +1,6 @@
 import type { FileHandle } from "node:fs/promises";
 import type { LogSearch } from "@waggle/swarm-state";
-import { atMost } from "../base/waits.ts";
+import { createConcurrencyLimiter } from "../base/waits.ts";
 import { logSlicer } from "../execution/time-slicers.ts";
 import type { LogLine } from "../executor.ts";
 import { createRecordFinder, needleOf } from "./find-records.ts";
@@ -52,7 +52,7 @@ async function* scanFile(file: FileHandle, scanner: Scanner, start: number) {
   }
 }
 
-const inTurn = atMost(SCAN_READS_MAX);
+const limitReads = createConcurrencyLimiter(SCAN_READS_MAX);
 const spareBuffers: WeakRef<Buffer>[] = [];
 
 /** Reads into a pooled buffer. All logs share a few buffers, so a log that waits for its reader holds none. */
@@ -62,7 +62,7 @@ function withBytes<T>(
   length: number,
   use: (data: Buffer) => T,
 ) {
-  return inTurn(async () => {
+  return limitReads(async () => {
     const spare = spareBuffers.pop()?.deref() ?? Buffer.allocUnsafe(SCAN_BYTES);
     const buffer = length > spare.length ? Buffer.allocUnsafe(length) : spare;
     const { bytesRead } = await file.read(buffer, 0, length, position);

@@ -23,7 +23,7 @@ export function meansNoLog(error: unknown): boolean {
   return isExecutorError(error) && error.code === "spec-unsupported";
 }
 
-export function keptSource(store: RetainedLogStore, log: RetainedLog): LogSource {
+export function retainedSource(store: RetainedLogStore, log: RetainedLog): LogSource {
   return {
     origin: log.origin,
     fromMs: log.createdAtMs - SEARCH_CLOCK_SKEW_MS,
@@ -36,12 +36,12 @@ export function keptSource(store: RetainedLogStore, log: RetainedLog): LogSource
   };
 }
 
-export async function findKeptSource(
+export async function findRetainedSource(
   store: RetainedLogStore | undefined,
   taskId: string,
 ): Promise<LogSource | undefined> {
   const log = (await store?.list())?.find(({ name }) => name === taskId);
-  return store && log && keptSource(store, log);
+  return store && log && retainedSource(store, log);
 }
 
 export function heldSource(
@@ -55,7 +55,7 @@ export function heldSource(
     toMs: Infinity,
     read: (filter) =>
       withRetainedFallback(readHeld(held, filter, signal), async () =>
-        (await findKeptSource(store, held.task().id))?.read(filter),
+        (await findRetainedSource(store, held.task().id))?.read(filter),
       ),
   };
 }
@@ -106,7 +106,10 @@ interface Guard {
 }
 
 /** Wraps a source so that a failure or hang is recorded in `problems`, and the other logs are still read. */
-export function guarded(source: LogSource, { clock, signal, problems }: Guard): LogSource {
+export function withFailureReporting(
+  source: LogSource,
+  { clock, signal, problems }: Guard,
+): LogSource {
   async function* read(filter: LineFilter, start?: number) {
     const batches = source.read(filter, start);
     try {
@@ -127,7 +130,7 @@ export function guarded(source: LogSource, { clock, signal, problems }: Guard): 
 }
 
 /** Applies a user's log permissions. Reusing the name of a removed stack gives no access to its logs. */
-export function permitted(
+export function filterPermittedLogs(
   logs: readonly RetainedLog[],
   rights: LogRights | undefined,
 ): readonly RetainedLog[] {

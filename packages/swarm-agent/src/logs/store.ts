@@ -2,7 +2,7 @@ import { type FileHandle, mkdir, open, readdir, rename, rm } from "node:fs/promi
 import { join } from "node:path";
 import type { Task } from "@waggle/swarm-state";
 import { logOriginOf, oneAtATime, orTimeout } from "@waggle/swarm-state/internal";
-import { atMost } from "../base/waits.ts";
+import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { AgentError } from "../errors.ts";
 import { readDiskSpace } from "../system/disk-space.ts";
@@ -29,18 +29,18 @@ type Content = (bytesMax: number) => AsyncIterable<Uint8Array | string>;
 export class RetainedLogStore {
   readonly #folder: string;
   readonly #clock: AgentClock;
-  readonly #spaceOf: typeof diskSpaceOf;
+  readonly #readSpace: typeof readDiskBytes;
   readonly #logs = new Map<string, RetainedLog>();
   /** By the name of the unfinished file. */
   readonly #writing = new Map<string, Promise<void>>();
-  readonly #inTurn = atMost(KEPT_COPIES_MAX);
+  readonly #limitWrites = createConcurrencyLimiter(KEPT_COPIES_MAX);
   readonly #exclusively = oneAtATime();
   #isLoaded = false;
 
-  constructor(folder: string, clock: AgentClock, spaceOf: typeof diskSpaceOf = diskSpaceOf) {
+  constructor(folder: string, clock: AgentClock, readSpace: typeof readDiskBytes = readDiskBytes) {
     this.#folder = folder;
     this.#clock = clock;
-    this.#spaceOf = spaceOf;
+    this.#readSpace = readSpace;
   }
 
   async list(): Promise<RetainedLog[]> {
@@ -61,7 +61,7 @@ export class RetainedLogStore {
   add(name: string, task: Task, content: Content, signal: AbortSignal): Promise<void> {
     const added =
       this.#writing.get(name + UNFINISHED) ??
-      this.#inTurn(async () => {
+      this.#limitWrites(async () => {
         if (!signal.aborted) await this.#add(name, task, content);
       }).finally(() => this.#writing.delete(name + UNFINISHED));
     this.#writing.set(name + UNFINISHED, added);
@@ -88,7 +88,7 @@ export class RetainedLogStore {
     if (this.#logs.has(name)) return;
     const path = join(this.#folder, name);
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    const allowedBytes = newLogBytesMax(await this.#spaceOf(this.#folder), logs);
+    const allowedBytes = newLogBytesMax(await this.#readSpace(this.#folder), logs);
     if (allowedBytes === 0) throw new AgentError("directory-unusable", "the disk is full");
     try {
       const header = headerOf(task, logs, this.#clock.now());
@@ -121,7 +121,7 @@ export class RetainedLogStore {
   async #evict(): Promise<void> {
     const logs = [...this.#logs.values()];
     if (logs.length === 0) return;
-    const budget = budgetOf(await this.#spaceOf(this.#folder), logs);
+    const budget = budgetOf(await this.#readSpace(this.#folder), logs);
     for (const { name } of logsToEvict(logs, budget, this.#clock.now())) await this.#delete(name);
   }
 
@@ -156,7 +156,7 @@ async function writeLog(path: string, header: RetainedLogHeader, records: Return
   }
 }
 
-async function diskSpaceOf(folder: string): Promise<DiskBytes> {
+async function readDiskBytes(folder: string): Promise<DiskBytes> {
   const { totalBytes, freeBytes } = await readDiskSpace(folder);
   return { totalBytes: totalBytes === 0 ? Infinity : totalBytes, freeBytes };
 }

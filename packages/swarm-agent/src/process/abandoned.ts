@@ -34,13 +34,13 @@ interface MarkedProcess {
 /** Ids of the nodes with a task that still writes its output to a deleted file in this executor's `directory`. Only on Linux. */
 export async function findAbandonedNodes(directory: string): Promise<readonly string[]> {
   const nodeIds = new Set<string>();
-  const ownMounts = await linkOf("self", "ns/mnt");
+  const ownMounts = await readProcLink("self", "ns/mnt");
   for await (const { pid, nodeId, taskId } of markedProcesses()) {
-    const output = await linkOf(pid, "fd/1");
+    const output = await readProcLink(pid, "fd/1");
     const isDeleted =
       output.startsWith(join(resolve(directory), taskId)) && output.endsWith(" (deleted)");
     // In another mount namespace, the same path may be a different directory.
-    if (isDeleted && (await linkOf(pid, "ns/mnt")) === ownMounts) nodeIds.add(nodeId);
+    if (isDeleted && (await readProcLink(pid, "ns/mnt")) === ownMounts) nodeIds.add(nodeId);
   }
   return [...nodeIds];
 }
@@ -122,6 +122,6 @@ async function readTaskMarkers(pid: number): Promise<MarkedProcess | undefined> 
   return { pid, nodeId, taskId };
 }
 
-function linkOf(pid: number | "self", name: string): Promise<string> {
+function readProcLink(pid: number | "self", name: string): Promise<string> {
   return readlink(`/proc/${pid}/${name}`).catch(() => "");
 }

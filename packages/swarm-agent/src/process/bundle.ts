@@ -50,7 +50,7 @@ export function holdBundles(
   };
   return {
     task: store.withLocalMounts({ ...task, spec: { ...task.spec, container } }),
-    folder: isCopied ? join(copyOf(files), "files") : (own?.target ?? stored),
+    folder: isCopied ? join(bundleCopyPath(files), "files") : (own?.target ?? stored),
     provide: async (options) => {
       await store.provide(task.id, options);
       if (isCopied)
@@ -65,11 +65,12 @@ export function holdBundles(
 
 /** Deletes the task's copy of its bundle. Idempotent. */
 export async function removeBundleCopy(files: TaskFiles): Promise<void> {
-  if (await isOwnFolder(copyOf(files))) await rm(copyOf(files), { recursive: true, force: true });
+  if (await isOwnFolder(bundleCopyPath(files)))
+    await rm(bundleCopyPath(files), { recursive: true, force: true });
 }
 
 async function copy(stored: string, files: TaskFiles): Promise<void> {
-  const folder = copyOf(files);
+  const folder = bundleCopyPath(files);
   if ((await isOwnFolder(folder)) && (await isAccessible(join(folder, "complete")))) return;
   await removeBundleCopy(files);
   // Fails if another user has taken the name.
@@ -79,6 +80,6 @@ async function copy(stored: string, files: TaskFiles): Promise<void> {
 }
 
 /** The path of the bundle copy. It is derived from the task's folder, so that a later agent finds it without a record. */
-function copyOf({ directory }: TaskFiles): string {
+function bundleCopyPath({ directory }: TaskFiles): string {
   return `/var/tmp/waggle-bundle-${createHash("sha256").update(directory).digest("hex").slice(0, 24)}`;
 }

@@ -133,7 +133,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
       assertTaskId(assigned.id);
       await mkdir(directory, { recursive: true, mode: 0o700 });
       const offered = (features ??= await findFeatures(path));
-      const parts = {
+      const deps = {
         taskFiles: files(assigned.id),
         offered,
         store,
@@ -142,7 +142,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
         path,
         attached,
       };
-      return openController(assigned, context, parts, options);
+      return openController(assigned, context, deps, options);
     },
     attach: async (task, attach) => {
       const { attachProcess } = await import("./access/attach.ts");
@@ -177,7 +177,7 @@ export function createProcessExecutor(options: ProcessExecutorOptions): Executor
   };
 }
 
-interface ControllerParts {
+interface ControllerDependencies {
   readonly clock: AgentClock;
   readonly taskFiles: TaskFiles;
   readonly offered: readonly ProcessFeature[];
@@ -192,7 +192,7 @@ interface ControllerParts {
 function openController(
   assigned: Task,
   context: TaskContext | undefined,
-  { taskFiles, offered, store, groups, clock, path, attached }: ControllerParts,
+  { taskFiles, offered, store, groups, clock, path, attached }: ControllerDependencies,
   options: ProcessExecutorOptions,
 ): Promise<Controller> {
   const defaultGraceMs = options.stopGracePeriodMs ?? STOP_GRACE_PERIOD_MS_DEFAULT;
@@ -226,7 +226,7 @@ function openController(
     }),
     check: async (checked) => {
       checkSpec(assigned, offered);
-      await userOf(checked, options);
+      await resolveTaskUser(checked, options);
     },
     stopSignal: signalNumber(stopSignal),
     stopGracePeriodMs: stopGracePeriodMs >= 0 ? stopGracePeriodMs : defaultGraceMs,
@@ -241,7 +241,7 @@ function nodeOf(options: ProcessExecutorOptions): TemplateNode {
   };
 }
 
-interface LaunchParts {
+interface LaunchDependencies {
   readonly taskFiles: TaskFiles;
   readonly mounts: ProcessMounts;
   /** Empty: the task has the host name of its node. */
@@ -252,7 +252,7 @@ interface LaunchParts {
 
 async function planLaunch(
   planned: Task,
-  { taskFiles, mounts, ownName, folder }: LaunchParts,
+  { taskFiles, mounts, ownName, folder }: LaunchDependencies,
   options: ProcessExecutorOptions,
 ): Promise<LaunchSpec> {
   const task = await withStoredVariables(taskFiles.variables, planned);
@@ -261,7 +261,7 @@ async function planLaunch(
   const base = folder ?? resolve(options.defaultWorkingDirectory ?? process.cwd());
   const cwd = dir === "" ? base : resolve(base, dir);
   const nodeEnvironment = options.nodeEnvironment ?? process.env;
-  const { become, uid, environment: ofUser } = await userOf(task, options);
+  const { become, uid, environment: ofUser } = await resolveTaskUser(task, options);
   const environment = {
     ...(await mounts.environment()),
     ...environmentOf(task, node, { ...nodeEnvironment, ...ofUser }),
@@ -286,13 +286,13 @@ async function planLaunch(
   };
 }
 
-function userOf(task: Task, options: ProcessExecutorOptions): Promise<ProcessUser> {
+function resolveTaskUser(task: Task, options: ProcessExecutorOptions): Promise<ProcessUser> {
   return resolveUser(task.spec.container, pathOf(options));
 }
 
 function readerOf(task: Task, options: ProcessExecutorOptions): ProcessMountsOptions["reader"] {
   if (task.spec.container.user === "" || !isRoot()) return undefined;
-  return async () => (await userOf(task, options)).uid ?? 0;
+  return async () => (await resolveTaskUser(task, options)).uid ?? 0;
 }
 
 function pathOf({ nodeEnvironment = process.env }: ProcessExecutorOptions): string {

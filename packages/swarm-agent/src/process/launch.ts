@@ -34,28 +34,28 @@ export interface LaunchSpec {
  */
 export async function launch(
   files: TaskFiles,
-  what: LaunchSpec,
+  spec: LaunchSpec,
   onExit: () => void,
 ): Promise<void> {
-  const { shell, prefix } = splitForShell(what.environment);
+  const { shell, prefix } = splitForShell(spec.environment);
   const args = [
     "-c",
     SHIM_SCRIPT,
     "waggle-task",
     files.directory,
-    ...what.enter,
+    ...spec.enter,
     ...prefix,
-    ...what.argv,
+    ...spec.argv,
   ];
-  const { cwd, uid, namespaceFd, startAttached } = what;
+  const { cwd, uid, namespaceFd, startAttached } = spec;
   if (startAttached !== undefined) {
     const invocation = { argv: ["/bin/sh", ...args], env: shell, cwd, uid, namespaceFd };
     return startAttached(invocation, onExit).catch((error: unknown) => {
       throw startFailed(textOf(error), error);
     });
   }
-  const stdout = await open(what.keepsOutput ? files.stdout : devNull, "a");
-  const stderr = await open(what.keepsOutput ? files.stderr : devNull, "a");
+  const stdout = await open(spec.keepsOutput ? files.stdout : devNull, "a");
+  const stderr = await open(spec.keepsOutput ? files.stderr : devNull, "a");
   try {
     await launchSlicer.pause();
     const child = spawn("/bin/sh", args, {

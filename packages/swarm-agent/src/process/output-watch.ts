@@ -15,7 +15,7 @@ export interface OutputWatchOptions {
  */
 export class OutputWatch {
   readonly #options: OutputWatchOptions;
-  #notices: FSWatcher | undefined;
+  #watcher: FSWatcher | undefined;
   #timer: AgentTimer | undefined;
   #closed = false;
 
@@ -59,22 +59,22 @@ export class OutputWatch {
 
   #listen(): void {
     try {
-      this.#notices = watch(this.#options.directory, { persistent: false }, () =>
+      this.#watcher = watch(this.#options.directory, { persistent: false }, () =>
         this.#scheduleCollect(),
       );
-      this.#notices.on("error", () => this.#stopListening());
+      this.#watcher.on("error", () => this.#stopListening());
     } catch {
       // No file watcher is available; the slow poll is enough.
-      this.#notices = undefined;
+      this.#watcher = undefined;
     }
   }
 
   #listening(): boolean {
-    return this.#notices !== undefined && !this.#closed;
+    return this.#watcher !== undefined && !this.#closed;
   }
 
   #stopListening(): void {
-    this.#notices?.close();
-    this.#notices = undefined;
+    this.#watcher?.close();
+    this.#watcher = undefined;
   }
 }

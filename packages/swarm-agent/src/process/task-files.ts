@@ -75,13 +75,13 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
     if (read !== undefined) identities.set(name, read);
     return read;
   };
-  const notes = new Map<string, string>();
-  const note = async (name: string, text: string): Promise<void> => {
-    notes.set(name, text);
+  const cache = new Map<string, string>();
+  const writeCached = async (name: string, text: string): Promise<void> => {
+    cache.set(name, text);
     await writeFile(at(name), `${text}\n`, { mode: 0o600 }).catch(() => undefined);
   };
-  const noted = async (name: string): Promise<string | undefined> =>
-    notes.get(name) ?? (await readLines(at(name)));
+  const readCached = async (name: string): Promise<string | undefined> =>
+    cache.get(name) ?? (await readLines(at(name)));
   return {
     directory,
     output: at("output"),
@@ -122,13 +122,13 @@ export function createTaskFiles(directory: string, table: ProcessTable): TaskFil
       const line = await readLines(at("exit"));
       return line !== undefined && /^\d{1,3}$/.test(line) ? Number(line) : undefined;
     },
-    putKilled: () => note("killed", ""),
-    wasKilled: async () => (await noted("killed")) !== undefined,
+    putKilled: () => writeCached("killed", ""),
+    wasKilled: async () => (await readCached("killed")) !== undefined,
     groups: async () => (await readLines(at("groups")))?.split("\n") ?? [],
     putGroups: (groups) =>
       writeFile(at("groups"), groups.map((group) => `${group}\n`).join(""), { mode: 0o600 }),
-    exitReason: () => noted("reason"),
-    putExitReason: (reason) => note("reason", reason),
+    exitReason: () => readCached("reason"),
+    putExitReason: (reason) => writeCached("reason", reason),
     reset: () => removeRunFiles(directory),
     remove: () => rm(directory, { recursive: true, force: true, maxRetries: 5 }),
   };

@@ -6,7 +6,7 @@ export class AppliedIndex {
   #index = 0;
   readonly #passedOver = new Set<string>();
 
-  note({ tasks }: Assignments): void {
+  observe({ tasks }: Assignments): void {
     for (const { version } of tasks) this.#index = Math.max(this.#index, version);
   }
 

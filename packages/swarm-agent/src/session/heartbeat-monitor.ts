@@ -9,7 +9,7 @@ import {
 import { reconnectSpreadMs } from "./backoff.ts";
 import type { ManagerList } from "./manager-list.ts";
 
-interface SilenceWatchOptions {
+interface HeartbeatMonitorOptions {
   readonly clock: AgentClock;
   readonly random: () => number;
   readonly managers: Pick<ManagerList, "current">;
@@ -24,18 +24,18 @@ interface SilenceWatchOptions {
  * quorum. So the session stays until another manager accepts one, which it does only if it follows the log.
  */
 export class HeartbeatMonitor {
-  readonly #options: SilenceWatchOptions;
+  readonly #options: HeartbeatMonitorOptions;
   #silenceTimer: AgentTimer | undefined;
   #deathTimer: AgentTimer | undefined;
   /** Selects the next manager to ask. */
   #nextIndex: number | undefined;
 
-  constructor(options: SilenceWatchOptions) {
+  constructor(options: HeartbeatMonitorOptions) {
     this.#options = options;
   }
 
   /** Resets the heartbeat timeout. Call it at the start of a session, and with each heartbeat. */
-  heard(managerId: string): void {
+  reset(managerId: string): void {
     const { random, swarmSize, seemsDead } = this.#options;
     this.stop();
     this.#watchSilence(managerId);

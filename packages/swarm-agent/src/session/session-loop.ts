@@ -8,7 +8,7 @@ import type {
   Trust,
 } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, type AgentTimer, checkTimers, monotonicMs } from "../clock.ts";
+import { type AgentClock, type AgentTimer, coalescedTimers, monotonicMs } from "../clock.ts";
 import { textOf } from "../errors.ts";
 import type { AgentEvent, AgentLogger } from "../events.ts";
 import {
@@ -74,7 +74,7 @@ export class SessionLoop {
   #current: Attempt | undefined;
   /** An attempt with another manager while the current one is silent. It replaces the current one if it is accepted. */
   #alternative: Attempt | undefined;
-  readonly #silence: HeartbeatMonitor;
+  readonly #heartbeats: HeartbeatMonitor;
   readonly #applied = new AppliedIndex();
   /** Ends the current pause between two attempts. */
   #pause = new AbortController();
@@ -89,7 +89,7 @@ export class SessionLoop {
 
   constructor(options: SessionLoopOptions) {
     this.#options = options;
-    this.#silence = new HeartbeatMonitor({
+    this.#heartbeats = new HeartbeatMonitor({
       ...options,
       swarmSize: () => this.#swarmSize(),
       tryOther: (manager) => void this.#tryAlternative(manager),
@@ -118,7 +118,7 @@ export class SessionLoop {
   }
 
   /** Whether silence from the manager is currently normal. Managers of earlier releases send no heartbeats, and only acknowledge reports. */
-  expectsNothing(): boolean {
+  isSilenceExpected(): boolean {
     return (
       this.#hasFullAssignments && !this.#hasHeartbeats && this.#options.reporter.pending() === 0
     );
@@ -237,7 +237,7 @@ export class SessionLoop {
       clock,
       signal: abandon.signal,
       onOpened: (session, accepted) => this.#opened(attempt, session, accepted),
-      onMessage: (session, message) => this.#take(manager, session, message),
+      onMessage: (session, message) => this.#handleMessage(manager, session, message),
     }).finally(release);
     const attempt = { manager, describedAs: JSON.stringify(description), abandon, outcome };
     return attempt;
@@ -266,9 +266,9 @@ export class SessionLoop {
     managers.succeeded();
     emit({ type: "session:opened", manager, sessionId: accepted.sessionId });
     this.#options.onContact?.();
-    this.#learn(accepted.managers);
+    this.#updateManagers(accepted.managers);
     this.#scheduleDescription();
-    this.#silence.heard(manager.nodeId);
+    this.#heartbeats.reset(manager.nodeId);
   }
 
   async #tryAlternative(manager: ManagerPeer): Promise<void> {
@@ -286,7 +286,7 @@ export class SessionLoop {
     }
   }
 
-  #take(manager: ManagerPeer, session: Session, message: SessionMessage): void {
+  #handleMessage(manager: ManagerPeer, session: Session, message: SessionMessage): void {
     switch (message.type) {
       case "assignments":
         this.#assigned(session, message);
@@ -294,14 +294,14 @@ export class SessionLoop {
       case "status-acknowledged":
         this.#options.reporter.acknowledged(message.sequence);
         this.#options.onContact?.();
-        if (message.heartbeat === true) this.#silence.heard(manager.nodeId);
+        if (message.heartbeat === true) this.#heartbeats.reset(manager.nodeId);
         return;
       case "trust":
         this.#options.onTrust?.(message.trust, { isFirst: !this.#hasTrust });
         this.#hasTrust = true;
         return;
       case "managers":
-        this.#learn(message.managers);
+        this.#updateManagers(message.managers);
         return;
     }
   }
@@ -333,18 +333,18 @@ export class SessionLoop {
   }
 
   #apply(assignments: Assignments): void {
-    this.#applied.note(assignments);
+    this.#applied.observe(assignments);
     this.#options.onAssignments(assignments);
   }
 
-  #learn(managers: readonly ManagerPeer[]): void {
+  #updateManagers(managers: readonly ManagerPeer[]): void {
     if (!this.#options.managers.replace(managers)) return;
     this.#options.emit({ type: "managers:changed", managers: this.#options.managers.current() });
   }
 
   #scheduleDescription(): void {
     this.#descriptionTimer?.cancel();
-    const timers = checkTimers(this.#options.clock);
+    const timers = coalescedTimers(this.#options.clock);
     this.#descriptionTimer = timers.setTimer(DESCRIPTION_REFRESH_MS, () => {
       this.refreshDescription();
       this.#scheduleDescription();
@@ -356,7 +356,7 @@ export class SessionLoop {
     this.#hasFullAssignments = false;
     this.#hasTrust = false;
     this.#partial = undefined;
-    this.#silence.stop();
+    this.#heartbeats.stop();
     this.#options.reporter.detach();
     this.#descriptionTimer?.cancel();
     this.#descriptionTimer = undefined;

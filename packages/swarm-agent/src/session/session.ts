@@ -67,7 +67,7 @@ export class Session {
   #opened = false;
   #outcome: SessionOutcome | undefined;
   #sending: Promise<void> = Promise.resolve();
-  #answerTimer: AgentTimer | undefined;
+  #helloTimer: AgentTimer | undefined;
   /** Only if the manager wants heartbeats. */
   #heartbeatTimer: AgentTimer | undefined;
 
@@ -79,18 +79,18 @@ export class Session {
   async run(): Promise<SessionOutcome> {
     const { clock, signal, nodeId, description, helloTimeoutMs } = this.#options;
     const release = onAbort(signal, () => this.abandon("the agent ended the session"));
-    this.#answerTimer = clock.setTimer(helloTimeoutMs, () => this.abandon("no reply to hello"));
+    this.#helloTimer = clock.setTimer(helloTimeoutMs, () => this.abandon("no reply to hello"));
     this.send({ type: "hello", nodeId, description, offersHeartbeats: true });
     try {
       for await (const frame of this.#connection.frames) {
         if (this.#outcome !== undefined) break;
-        this.#take(decodeDispatcherMessage(frame));
+        this.#handleMessage(decodeDispatcherMessage(frame));
       }
       return this.#outcome ?? this.#lost("the connection was closed");
     } catch (error) {
       return this.#outcome ?? this.#lost(textOf(error));
     } finally {
-      this.#answerTimer.cancel();
+      this.#helloTimer.cancel();
       this.#heartbeatTimer?.cancel();
       release();
       this.#connection.destroy();
@@ -117,12 +117,12 @@ export class Session {
     await this.#connection.close().catch(() => undefined);
   }
 
-  #take(message: DispatcherMessage): void {
+  #handleMessage(message: DispatcherMessage): void {
     switch (message.type) {
       case "accepted":
         if (this.#opened) throw protocolError("accepted twice");
         this.#opened = true;
-        this.#answerTimer?.cancel();
+        this.#helloTimer?.cancel();
         if (message.wantsHeartbeats === true) this.#scheduleHeartbeat();
         this.#options.onOpened(this, message);
         return;

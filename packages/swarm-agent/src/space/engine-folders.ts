@@ -26,7 +26,7 @@ export class EngineFolders {
   /** Updates the Engine's folders if the cached ones are old. Never rejects. */
   async refresh(engine: EngineClient, mounts: readonly Mount[]): Promise<void> {
     if (monotonicMs(this.#clock) - this.#askedAtMs >= ENGINE_FOLDERS_AGE_MS)
-      await this.#ask(engine);
+      await this.#queryEngine(engine);
     if (this.root === undefined) return;
     this.#seenImages = storeOfContainers(this.root, mounts) ?? this.#seenImages;
     this.images = this.#seenImages ?? this.images;
@@ -52,7 +52,7 @@ export class EngineFolders {
     ];
   }
 
-  async #ask(engine: EngineClient): Promise<void> {
+  async #queryEngine(engine: EngineClient): Promise<void> {
     const info = await engine
       .call("GET", "/info", { timeoutMs: DISK_SPACE_TIMEOUT_MS / 2 })
       .catch(() => undefined);

@@ -1,7 +1,7 @@
 import { access, constants } from "node:fs/promises";
 import type { DiskReport, DiskUse } from "@waggle/swarm-state";
 import { orTimeout } from "@waggle/swarm-state/internal";
-import { atMost } from "../base/waits.ts";
+import { createConcurrencyLimiter } from "../base/waits.ts";
 import type { AgentClock } from "../clock.ts";
 import { followLinks, isRemote, type DiskProbe } from "../disks/locate.ts";
 import { MEASURE_MS_MAX } from "../docker/limits.ts";
@@ -22,7 +22,7 @@ type Uses = Map<string, DiskUse>;
 export class DiskUsageScanner {
   readonly #clock: AgentClock;
   readonly #machine: Pick<DiskProbe, "mounts">;
-  readonly #inTurn = atMost(COUNTS_AT_ONCE_MAX);
+  readonly #limitScans = createConcurrencyLimiter(COUNTS_AT_ONCE_MAX);
   /** Both maps are keyed by the source's index. */
   readonly #counting = new Map<number, Promise<void>>();
   readonly #results = new Map<number, Uses>();
@@ -92,6 +92,6 @@ export class DiskUsageScanner {
       if (failure === undefined) paths.push(path);
       else if (failure !== "ENOENT") return undefined;
     }
-    return paths.length === 0 ? 0 : this.#inTurn(() => diskUsage(paths, MEASURE_MS_MAX));
+    return paths.length === 0 ? 0 : this.#limitScans(() => diskUsage(paths, MEASURE_MS_MAX));
   }
 }

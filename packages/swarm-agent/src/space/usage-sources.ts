@@ -48,7 +48,7 @@ export function listEngineUses(
   // Only root may enter the Engine's folders. The Engine counts volumes too, but not copies, and all in one slow call.
   const isRoot = process.getuid?.() === 0;
   const types = ["image", "container", "build-cache", ...(isRoot ? [] : ["volume"])];
-  const askEngine: UsageSource = async () => {
+  const queryEngine: UsageSource = async () => {
     const path = `/system/df?type=${types.join("&type=")}`;
     const usage = await engine.call("GET", path, { timeoutMs: MEASURE_MS_MAX });
     const ownCache = listAt(usage, "BuildCache").filter((each) => at(each, "Shared") !== true);
@@ -75,7 +75,7 @@ export function listEngineUses(
       path: join(root, "containers", id),
     }));
   const listVolumeUses: UsageSource = async () => toUses(await listVolumes(engine));
-  return isRoot ? [listLogs, listVolumeUses, askEngine] : [listLogs, askEngine];
+  return isRoot ? [listLogs, listVolumeUses, queryEngine] : [listLogs, queryEngine];
 }
 
 /** Converts volumes to usage items. A volume that merely binds a host folder counts as a path. */

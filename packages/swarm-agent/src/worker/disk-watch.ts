@@ -1,6 +1,6 @@
 import type { NodeCondition } from "@waggle/swarm-state";
 import { forwardAbort, orTimeout, sleep } from "@waggle/swarm-state/internal";
-import { type AgentClock, checkTimers } from "../clock.ts";
+import { type AgentClock, coalescedTimers } from "../clock.ts";
 import type { AgentLogger } from "../events.ts";
 import { DISK_CHECK_INTERVAL_MS, DISK_CHECKS_PER_WRITE, DISK_TIMEOUT_MS } from "../limits.ts";
 import type { RecordFiles } from "../system/record-files.ts";
@@ -35,7 +35,7 @@ export class DiskWatch {
       this.#pause = new AbortController();
       const release = forwardAbort(signal, this.#pause);
       await this.#check(signal);
-      await sleep(checkTimers(clock), DISK_CHECK_INTERVAL_MS, this.#pause.signal);
+      await sleep(coalescedTimers(clock), DISK_CHECK_INTERVAL_MS, this.#pause.signal);
       release();
     }
   }
@@ -58,11 +58,11 @@ export class DiskWatch {
     const isBrief = this.#checks++ % DISK_CHECKS_PER_WRITE !== 0 && !hadProblem;
     const found = files.problemOf?.(directory, hadProblem, isBrief);
     if (found !== undefined && (await this.#hangs(found))) {
-      this.#learn(`did not answer within ${DISK_TIMEOUT_MS / 1000} s: check the disk`);
+      this.#setProblem(`did not answer within ${DISK_TIMEOUT_MS / 1000} s: check the disk`);
     }
     const problem = await found;
     if (signal.aborted) return;
-    this.#learn(problem);
+    this.#setProblem(problem);
     if (problem === undefined) onWritable();
   }
 
@@ -74,7 +74,7 @@ export class DiskWatch {
     return true;
   }
 
-  #learn(problem: string | undefined): void {
+  #setProblem(problem: string | undefined): void {
     if (problem === this.#problem) return;
     const { directory, logger, onChange } = this.#options;
     this.#problem = problem;

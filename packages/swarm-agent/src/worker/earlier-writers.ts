@@ -14,24 +14,24 @@ import { WRITERS_CHECK_MS } from "../limits.ts";
 import type { TaskRunner } from "./task-runner.ts";
 
 /** Data that outlive a task: `volume NAME`, with its subpath if it has one, or a path of the host. */
-type Place = string;
+type DataKey = string;
 
 /** The data that the task writes to. @throws ExecutorError `spec-unsupported`. */
-export function dataOf(task: Task, node: () => TemplateNode): readonly Place[] {
+export function dataOf(task: Task, node: () => TemplateNode): readonly DataKey[] {
   const expand = (text: string): string =>
     text.includes("{{") ? expanderOf(task, node())(text) : text;
   const kept = task.keptVolumes === undefined ? [] : (task.status.volumes ?? task.keptVolumes);
   return [
-    ...(task.spec.container.mounts ?? []).flatMap((mount) => placesOf(mount, expand)),
+    ...(task.spec.container.mounts ?? []).flatMap((mount) => dataKeysOf(mount, expand)),
     ...kept.map(({ name }) => `volume ${name}`),
   ];
 }
 
 /** The data that can be written through the mount. */
-function placesOf(
+function dataKeysOf(
   mount: Omit<Mount, "target">,
   expand: (text: string) => string = (text) => text,
-): readonly Place[] {
+): readonly DataKey[] {
   const { type, readOnly, volume } = mount;
   if (readOnly || mount.source === "" || (type !== "bind" && type !== "volume")) return [];
   const source = expand(mount.source);
@@ -43,7 +43,10 @@ function placesOf(
 }
 
 /** The first of `own` that is one of `others`, contains one, or is inside of one. */
-export function sharedPlace(own: readonly Place[], others: readonly Place[]): Place | undefined {
+export function findSharedData(
+  own: readonly DataKey[],
+  others: readonly DataKey[],
+): DataKey | undefined {
   return own.find((one) => others.some((other) => pathsOverlap(one, other)));
 }
 
@@ -78,7 +81,7 @@ export async function untilEarlierWritersEnd(
       await orAborted(orTimeout(tasks.clock, WRITERS_CHECK_MS, runner.stop()), signal);
       continue;
     }
-    const why = await orAborted(askExecutor(tasks, task, data, options), signal);
+    const why = await orAborted(findUntrackedWriter(tasks, task, data, options), signal);
     if (why !== undefined) {
       report(why);
       await sleep(tasks.clock, WRITERS_CHECK_MS, signal);
@@ -88,12 +91,15 @@ export async function untilEarlierWritersEnd(
 
 function findStopping(
   { runners, node }: NodeTasks,
-  data: readonly Place[],
-): { runner: TaskRunner; place: Place } | undefined {
+  data: readonly DataKey[],
+): { runner: TaskRunner; place: DataKey } | undefined {
   for (const runner of runners()) {
     if (!runner.isStopping()) continue;
     try {
-      const place = sharedPlace(data, dataOf({ ...runner.task(), status: runner.status() }, node));
+      const place = findSharedData(
+        data,
+        dataOf({ ...runner.task(), status: runner.status() }, node),
+      );
       if (place !== undefined) return { runner, place };
     } catch {
       // A task with a broken template has never started.
@@ -103,10 +109,10 @@ function findStopping(
 }
 
 /** Queries the executor for earlier writers. It also knows tasks whose record was lost, tasks that could not be stopped, and foreign containers. */
-async function askExecutor(
+async function findUntrackedWriter(
   { executors, runners }: NodeTasks,
   task: Task,
-  data: readonly Place[],
+  data: readonly DataKey[],
   { signal }: StepOptions,
 ): Promise<string | undefined> {
   const executor = executors.find((each) => each.supports(task));
@@ -122,9 +128,9 @@ async function askExecutor(
   for (const container of containers) {
     const { taskId, name, mounts } = container;
     if (taskId === undefined ? !isFromCompose(container, task) : liveIds.has(taskId)) continue;
-    const place = sharedPlace(
+    const place = findSharedData(
       data,
-      mounts.flatMap((mount) => placesOf(mount)),
+      mounts.flatMap((mount) => dataKeysOf(mount)),
     );
     if (place === undefined) continue;
     return taskId === undefined

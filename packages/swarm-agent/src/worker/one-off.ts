@@ -54,7 +54,7 @@ export class OneOffSession {
     await orAborted(this.#opening, signal);
   }
 
-  note(status: TaskStatus): void {
+  handleStatus(status: TaskStatus): void {
     // A terminal can be resized only while its program runs.
     if (status.state === "running" && this.#size !== undefined)
       this.#resize(this.#size).catch(() => undefined);

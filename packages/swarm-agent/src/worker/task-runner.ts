@@ -202,7 +202,7 @@ export class TaskRunner {
     }
     const deadline = this.#deadline;
     try {
-      await this.#move(await this.#attempt(deadline, signal));
+      await this.#transitionTo(await this.#attempt(deadline, signal));
     } catch (error) {
       if (signal.aborted) return;
       if (!isExecutorError(error) || error.code !== "temporary") return this.#fail(step, error);
@@ -255,7 +255,7 @@ export class TaskRunner {
         if (this.#options.status.state === "starting") await this.#untilDisksAreMounted(options);
         return this.#start(await this.controller(), options);
       case "wait": {
-        this.#letExecutorSeeDisks(signal);
+        this.#recordDisks(signal);
         const listeners = { onServing, onVolumes, onPaused: this.#notePaused };
         return this.#exited(await (await this.controller()).wait({ signal, ...listeners }));
       }
@@ -276,7 +276,7 @@ export class TaskRunner {
   }
 
   /** Lets the executor record the task's disks, which an earlier release that started the task did not do. */
-  #letExecutorSeeDisks(signal: AbortSignal): void {
+  #recordDisks(signal: AbortSignal): void {
     const task = { ...this.#task, status: this.#status };
     this.#options.missingDiskOf?.(task, { signal }).catch(() => undefined);
   }
@@ -323,28 +323,28 @@ export class TaskRunner {
       deadline.progress();
       const isOver = signal.aborted || this.#status.state !== state;
       if (isOver || (message === this.#status.message && reason === this.#status.reason)) return;
-      this.#note({ message: message.slice(0, ERROR_TEXT_CHARS_MAX), reason });
+      this.#updateStatus({ message: message.slice(0, ERROR_TEXT_CHARS_MAX), reason });
     };
   }
 
   /** Records the container's volumes once, since they never change. */
   readonly #noteVolumes: StepOptions["onVolumes"] = (volumes) => {
-    if (volumes.length > 0 && this.#status.volumes === undefined) this.#note({ volumes });
+    if (volumes.length > 0 && this.#status.volumes === undefined) this.#updateStatus({ volumes });
   };
 
   readonly #notePaused = (isNowPaused: boolean): void => {
     if (this.#status.state !== "running" || isNowPaused === isPaused(this.#status)) return;
-    if (isNowPaused) this.#note({ message: "paused", reason: "paused" });
-    else this.#note({ message: messages.running ?? "", reason: undefined });
+    if (isNowPaused) this.#updateStatus({ message: "paused", reason: "paused" });
+    else this.#updateStatus({ message: messages.running ?? "", reason: undefined });
   };
 
   /** Reports a status update without changing the state. */
-  #note(news: Partial<Pick<TaskStatus, "message" | "error" | "reason" | "volumes">>): void {
+  #updateStatus(news: Partial<Pick<TaskStatus, "message" | "error" | "reason" | "volumes">>): void {
     this.#status = { ...this.#status, ...news, timestampMs: this.#options.clock.now() };
     if (!this.#silent) this.#options.onStatus(this.#status);
   }
 
-  async #move(next: TaskStatus): Promise<void> {
+  async #transitionTo(next: TaskStatus): Promise<void> {
     const forward = taskStateRank(next.state) > taskStateRank(this.#status.state);
     assert(forward, `a task only moves forward, not from ${this.#status.state} to ${next.state}`);
     // Steps before `starting` are simply repeated after a restart.
@@ -355,7 +355,7 @@ export class TaskRunner {
 
   async #pause(error: unknown, signal: AbortSignal): Promise<void> {
     const text = textOf(error).slice(0, ERROR_TEXT_CHARS_MAX);
-    if (this.#status.error !== text) this.#note({ error: text });
+    if (this.#status.error !== text) this.#updateStatus({ error: text });
     await sleep(this.#options.clock, this.#backoff.next(), signal);
   }
 
@@ -372,7 +372,7 @@ export class TaskRunner {
     const started = taskStateRank(this.#status.state) >= taskStateRank("starting");
     const status = this.#statusOf(started ? "failed" : "rejected", textOf(error), controller);
     const reason = isExecutorError(error) ? error.reason : undefined;
-    await this.#move({ ...status, ...(reason && { reason }) });
+    await this.#transitionTo({ ...status, ...(reason && { reason }) });
   }
 }
 

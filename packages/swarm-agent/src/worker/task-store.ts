@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Task, TaskStatus } from "@waggle/swarm-state";
 import { type Schema, taskSchema, taskStatusSchema } from "@waggle/swarm-state/schema";
 import { isTaskId } from "../base/task-id.ts";
-import { atMost } from "../base/waits.ts";
+import { createConcurrencyLimiter } from "../base/waits.ts";
 import { AgentError, textOf } from "../errors.ts";
 import { RECORDS_AT_ONCE_MAX } from "../limits.ts";
 import { ignoreMissing } from "../system/files.ts";
@@ -91,19 +91,19 @@ export async function openTaskStore(
   const root = join(directory, "tasks");
   await files.makeFolder(root).catch(unusable("could not create the agent's directory"));
   const folder = (taskId: string): string => join(root, taskId);
-  const inTurn = createTaskQueues();
+  const enqueue = createTaskQueues();
   return {
     load: () => loadAll(root, files),
     putTask: (task) =>
-      inTurn(task.id, async () => {
+      enqueue(task.id, async () => {
         await files.makeFolder(folder(task.id));
         await files.replace(join(folder(task.id), "task.json"), encodeRecord(TASK_FORMAT, task));
       }),
     putStatus: (taskId, status) =>
-      inTurn(taskId, () =>
+      enqueue(taskId, () =>
         files.replace(join(folder(taskId), "status.json"), encodeRecord(STATUS_FORMAT, status)),
       ),
-    remove: (taskId) => inTurn(taskId, () => files.removeFolder(folder(taskId))),
+    remove: (taskId) => enqueue(taskId, () => files.removeFolder(folder(taskId))),
   };
 }
 
@@ -113,11 +113,11 @@ export async function openTaskStore(
  */
 function createTaskQueues(): (taskId: string, work: () => Promise<void>) => Promise<void> {
   const last = new Map<string, Promise<void>>();
-  const limited = atMost(RECORDS_AT_ONCE_MAX);
+  const limited = createConcurrencyLimiter(RECORDS_AT_ONCE_MAX);
   return (taskId, work) => {
     const before = last.get(taskId) ?? Promise.resolve();
-    const turn = (): Promise<void> => limited(work);
-    const done = before.then(turn, turn);
+    const run = (): Promise<void> => limited(work);
+    const done = before.then(run, run);
     last.set(taskId, done);
     const leave = (): void => {
       if (last.get(taskId) === done) last.delete(taskId);

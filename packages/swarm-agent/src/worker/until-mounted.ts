@@ -7,7 +7,7 @@ import { MISSING_DISK_CHECK_MS } from "../limits.ts";
 /** As `Executor.missingDiskOf`. */
 export type MissingDiskOf = (task: Task, options: StepOptions) => Promise<string | undefined>;
 
-interface Waiting {
+interface DiskWaitOptions {
   readonly task: Task;
   readonly clock: AgentClock;
   readonly missingDiskOf: MissingDiskOf;
@@ -18,7 +18,7 @@ interface Waiting {
  * attempts of its restart policy, or let it start on another node without its data.
  */
 export async function untilDisksAreMounted(
-  { task, clock, missingDiskOf }: Waiting,
+  { task, clock, missingDiskOf }: DiskWaitOptions,
   options: StepOptions,
 ): Promise<void> {
   const { signal, onProgress } = options;

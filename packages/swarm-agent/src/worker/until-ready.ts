@@ -16,7 +16,7 @@ import {
 /** See `AgentOptions.whyNotReady`. */
 export type NotReady = string | { readonly failure: string };
 
-interface Started {
+interface StartedTask {
   readonly controller: Controller;
   readonly task: Task;
   readonly clock: AgentClock;
@@ -25,7 +25,7 @@ interface Started {
 
 /** Waits until a started task is ready. Resolves to its exit if it ends first. */
 export async function untilReady(
-  started: Started,
+  started: StartedTask,
   options: StepOptions,
 ): Promise<TaskExit | undefined> {
   if ((await orAborted(started.whyNotReady(), options.signal)) === undefined) return undefined;
@@ -42,7 +42,7 @@ export async function untilReady(
 }
 
 async function poll(
-  { task, clock, whyNotReady }: Started,
+  { task, clock, whyNotReady }: StartedTask,
   { signal, onProgress }: StepOptions,
 ): Promise<undefined> {
   const startMs = monotonicMs(clock);

@@ -278,7 +278,7 @@ export class Worker {
       onStatus: (next) => {
         emit({ type: "task:status", taskId: task.id, status: next });
         report(task.id, next);
-        session?.note(next);
+        session?.handleStatus(next);
         this.#restarter?.consider(runner);
       },
     });

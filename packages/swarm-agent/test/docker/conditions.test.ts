@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { EngineConditions } from "../../src/docker/conditions.ts";
-import type { ExecutorParts } from "../../src/docker/parts.ts";
+import type { DockerDependencies } from "../../src/docker/dependencies.ts";
 import { DISK_CHECK_INTERVAL_MS } from "../../src/limits.ts";
 import { createManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";
@@ -24,7 +24,7 @@ test("the Engine's disk is read-only if ext4 shows emergency_ro, although access
     watch,
     clock,
     logger: { warn: vi.fn() },
-  } as unknown as ExecutorParts);
+  } as unknown as DockerDependencies);
   void conditions.watchDisk(vi.fn(), stop.signal);
   await clock.advance(DISK_CHECK_INTERVAL_MS);
   await expect.poll(() => conditions.current()[0]?.message).toContain("is read-only");

@@ -195,7 +195,7 @@ test("an executor that is not open does not wait long for a frozen Engine either
 test("a busy Engine, which answers other calls but no ping, is no condition", async () => {
   const { clock, engine, executor } = await running(true);
   engine.routes.set("GET /_ping", () => undefined);
-  for (let turn = 0; turn < 10; turn += 1) {
+  for (let round = 0; round < 10; round += 1) {
     await clock.advance(ENGINE_SILENCE_MS - 2 * PING_INTERVAL_MS);
     expect(executor.conditions!()).toEqual([]);
     await executor.heldTaskIds!();

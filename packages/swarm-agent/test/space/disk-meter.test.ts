@@ -14,7 +14,7 @@ import { type Mount, parseMounts } from "../../src/system/mount-table.ts";
 import { createManualClock } from "../support/clock.ts";
 import { testFolder } from "../support/folder.ts";
 
-const room = { totalBytes: 9, freeBytes: 1, totalInodes: 0, freeInodes: 0 };
+const diskSpace = { totalBytes: 9, freeBytes: 1, totalInodes: 0, freeInodes: 0 };
 const never = () => new Promise<never>(() => undefined);
 
 function mount(directory: string, more: Partial<Mount> = {}): Mount {
@@ -52,7 +52,7 @@ function setup(top: string, table: Mount[], paths: string[]) {
         asked.push(path);
         if (type?.startsWith("E"))
           return Promise.reject(Object.assign(new Error(type), { code: type }));
-        return type === "nfs4" ? never() : Promise.resolve({ ...room, freeBytesForRoot: 1 });
+        return type === "nfs4" ? never() : Promise.resolve({ ...diskSpace, freeBytesForRoot: 1 });
       },
     },
   });
@@ -96,8 +96,8 @@ test.each([
   async (own, shared) => {
     const table = ["/state", "/data", "/read"].flatMap((path) => listed(path, own, shared));
     expect(await setup("/state", table, ["/data/db", "/read"]).meter.disks()).toEqual([
-      { mountPoint: "/state", room, isReadOnly: true },
-      { mountPoint: "/data", room, isReadOnly: true },
+      { mountPoint: "/state", room: diskSpace, isReadOnly: true },
+      { mountPoint: "/data", room: diskSpace, isReadOnly: true },
     ]);
   },
 );
@@ -134,7 +134,10 @@ test("the read-only disk of a volume is a problem if a task writes to the volume
 test("a disk that reports an error stays in the list, unlike one that this process cannot see", async () => {
   const table = [mount("/broken", { type: "EIO" }), mount("/hidden", { type: "EACCES" })];
   const { meter } = setup("/state", table, ["/broken", "/hidden"]);
-  expect(await meter.disks()).toEqual([{ mountPoint: "/", room }, { mountPoint: "/broken" }]);
+  expect(await meter.disks()).toEqual([
+    { mountPoint: "/", room: diskSpace },
+    { mountPoint: "/broken" },
+  ]);
 });
 
 test("a disk that hangs gets one question, and hides no other", async () => {
@@ -147,7 +150,7 @@ test("a disk that hangs gets one question, and hides no other", async () => {
     const disks = meter.disks();
     await expect.poll(() => asked).toHaveLength(questions);
     await clock.advance(DISK_SPACE_TIMEOUT_MS);
-    expect(await disks).toEqual([{ mountPoint: "/", room }, { mountPoint: "/nas" }]);
+    expect(await disks).toEqual([{ mountPoint: "/", room: diskSpace }, { mountPoint: "/nas" }]);
   }
 });
 

@@ -40,7 +40,7 @@ export function createManualClock(startMs = 1_000_000): ManualClock {
 
 /** Lets all pending callbacks run. */
 export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 5; turn += 1) {
+  for (let round = 0; round < 5; round += 1) {
     await new Promise((resolve) => {
       setImmediate(resolve);
     });

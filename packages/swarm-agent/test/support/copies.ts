@@ -4,7 +4,11 @@ import type { CopyBarrier, CopyRequest, UnpackOptions } from "@waggle/swarm-stat
 import { scrubStore } from "../../src/docker/copies/scrub.ts";
 import { DeltaChain } from "../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../src/docker/copies/points/rewind.ts";
-import { type CopyRecord, packed, unpacked } from "../../src/docker/copies/records.ts";
+import {
+  type CopyRecord,
+  encodeWireRecords,
+  decodeWireRecords,
+} from "../../src/docker/copies/records.ts";
 import { streamChanges } from "../../src/docker/copies/sender.ts";
 import { CopyStore } from "../../src/docker/copies/copy-store.ts";
 import { unpackStore } from "../../src/docker/copies/unpack.ts";
@@ -88,7 +92,7 @@ export async function openCopies(parent?: string) {
         yield change;
       }
     }
-    const changes = unpacked(packed(watched((await inspect())?.base ?? "")));
+    const changes = decodeWireRecords(encodeWireRecords(watched((await inspect())?.base ?? "")));
     const target = await CopyStore.open(store, () => options.onStep?.());
     return { ...(await target.receive(changes, { ...options, isTemporary, isThorough })), ...seen };
   }
@@ -128,7 +132,9 @@ export async function openCopies(parent?: string) {
     await mkdir(out);
     await CopyStore.open(folder, ignoreProgress);
     for (const name of ["a", "b"]) {
-      const changes = unpacked(packed(changesOfPoint(folder, { pointId, name }, ignoreProgress)));
+      const changes = decodeWireRecords(
+        encodeWireRecords(changesOfPoint(folder, { pointId, name }, ignoreProgress)),
+      );
       const target = await CopyStore.open(temporary, ignoreProgress);
       await target.receive(changes, { isTemporary: true, isThorough: true });
       const [stage] = await unpackStore(

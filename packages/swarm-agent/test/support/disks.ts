@@ -30,7 +30,7 @@ export async function setupDisks() {
           };
         }),
       ),
-    birthOf: (folder) => Promise.resolve(disks.get(folder)?.birth ?? "first"),
+    readBirthTime: (folder) => Promise.resolve(disks.get(folder)?.birth ?? "first"),
   };
   const clock = createManualClock();
   /** Each call stands for a new start of the node. */

@@ -29,8 +29,8 @@ test.each([
     { totalBytes: 100e3, freeBytesForRoot: 50e3 },
   ],
   ["a negative number of available blocks", { bfree: 1, bavail: 2 ** 64 }, { freeBytes: 0 }],
-])("interprets %s", (_, figures, space) => {
-  expect(toDiskSpace({ ...USUAL, ...figures })).toMatchObject(space);
+])("interprets %s", (_, stats, space) => {
+  expect(toDiskSpace({ ...USUAL, ...stats })).toMatchObject(space);
 });
 
 test("callers share a call that has not ended", async () => {

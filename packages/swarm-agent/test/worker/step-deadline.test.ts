@@ -86,7 +86,7 @@ test("a step that makes progress is not aborted, also with a condition", async (
   const { after } = setup({ prepare: ({ onProgress }) => ((report = onProgress), hang()) }, [
     { kind: "disk", message: "full" },
   ]);
-  for (let turn = 0; turn < 100; turn += 1) {
+  for (let round = 0; round < 100; round += 1) {
     expect(await after(10_000)).toBe("preparing");
     report!("pulling");
   }

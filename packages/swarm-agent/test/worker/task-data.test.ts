@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
-import { dataOf, sharedPlace } from "../../src/worker/earlier-writers.ts";
+import { dataOf, findSharedData } from "../../src/worker/earlier-writers.ts";
 import { testTask } from "../support/tasks.ts";
 
 const node = { hostname: "host1", os: "linux", architecture: "x86_64" };
@@ -31,5 +31,5 @@ test.for<[string, Mount, Mount, string | undefined]>([
   ["a folder in /etc", bind("/etc/pihole"), bind("/etc/pihole"), "/etc/pihole"],
 ])("the data that two tasks share: %s", ([, one, other, shared]) => {
   const of = (mount: Mount) => dataOf(testTask({}, { mounts: [mount] }), () => node);
-  expect(sharedPlace(of(one), of(other))).toBe(shared);
+  expect(findSharedData(of(one), of(other))).toBe(shared);
 });

@@ -19,7 +19,7 @@ export function createAcmeCache(now: () => number = Date.now): AcmeCache {
   return new Cache(now);
 }
 
-interface Dated<T> {
+interface CacheEntry<T> {
   readonly value: T;
   readonly atMs: number;
 }
@@ -29,15 +29,15 @@ export class Cache implements AcmeCache {
   readonly kind = "acme-cache";
   readonly #now: () => number;
   readonly #started = new Set<string>();
-  #directory: Dated<Fields> | undefined;
-  #nonces: Dated<string>[] = [];
+  #directory: CacheEntry<Fields> | undefined;
+  #nonces: CacheEntry<string>[] = [];
 
   constructor(now: () => number = Date.now) {
     this.#now = now;
   }
 
   directory(): Fields | undefined {
-    return this.#ifYoung(this.#directory, ACME_DIRECTORY_AGE_MS_MAX);
+    return this.#ifFresh(this.#directory, ACME_DIRECTORY_AGE_MS_MAX);
   }
 
   putDirectory(value: Fields): void {
@@ -46,7 +46,7 @@ export class Cache implements AcmeCache {
 
   /** Takes the newest nonce, so a request whose nonce was rejected is retried with the nonce from that rejection. */
   takeNonce(): string | undefined {
-    return this.#ifYoung(this.#nonces.pop(), ACME_NONCE_AGE_MS_MAX);
+    return this.#ifFresh(this.#nonces.pop(), ACME_NONCE_AGE_MS_MAX);
   }
 
   putNonce(value: string): void {
@@ -62,7 +62,7 @@ export class Cache implements AcmeCache {
     if (this.#started.size > ACME_STARTED_MAX) this.#started.delete(oldest);
   }
 
-  #ifYoung<T>(item: Dated<T> | undefined, ageMsMax: number): T | undefined {
+  #ifFresh<T>(item: CacheEntry<T> | undefined, ageMsMax: number): T | undefined {
     // The clock may have been set back.
     return item && Math.abs(this.#now() - item.atMs) < ageMsMax ? item.value : undefined;
   }

@@ -69,7 +69,7 @@ async function register(
   session: AcmeSession,
   { email, externalAccount }: Registration,
 ): Promise<string> {
-  const url = await session.urlOf("newAccount");
+  const url = await session.resolveEndpoint("newAccount");
   const contact = email === undefined ? [] : [`mailto:${email}`];
   session.accountUrl = undefined;
   const { status, headers } = await session.post(url, {
@@ -87,12 +87,12 @@ async function register(
 async function createOrder(
   session: AcmeSession,
   hosts: readonly string[],
-  present?: string,
+  currentChain?: string,
 ): Promise<string> {
-  const url = await session.urlOf("newOrder");
+  const url = await session.resolveEndpoint("newOrder");
   const identifiers = hosts.map((value) => ({ type: "dns", value }));
   const hasInfo = (await session.directory())["renewalInfo"] !== undefined;
-  const replaces = hasInfo && present !== undefined ? renewalId(present) : undefined;
+  const replaces = hasInfo && currentChain !== undefined ? renewalId(currentChain) : undefined;
   const { headers } = await session.post(url, { identifiers, replaces }).catch((error: unknown) => {
     // The certificate may be one of another account, or an order whose URL was lost may replace it already. Let's Encrypt
     // then answers the plain request with that order, which still has `replaces`.

@@ -68,7 +68,7 @@ export class AcmeSession {
     return fields;
   }
 
-  async urlOf(name: "newNonce" | "newAccount" | "newOrder"): Promise<string> {
+  async resolveEndpoint(name: "newNonce" | "newAccount" | "newOrder"): Promise<string> {
     return requireUrl((await this.directory())[name], name);
   }
 
@@ -92,7 +92,7 @@ export class AcmeSession {
   }
 
   async #newNonce(): Promise<string | undefined> {
-    const { headers } = await this.#send("HEAD", await this.urlOf("newNonce"));
+    const { headers } = await this.#send("HEAD", await this.resolveEndpoint("newNonce"));
     return headers["replay-nonce"];
   }
 
@@ -102,16 +102,16 @@ export class AcmeSession {
       "user-agent": `waggle-acme Node.js/${process.versions.node}`,
       ...(body !== undefined && { "content-type": "application/jose+json" }),
     };
-    const answer = await http({ method, url, headers, body, signal }).catch((error: unknown) => {
+    const response = await http({ method, url, headers, body, signal }).catch((error: unknown) => {
       const reason = error instanceof Error ? error.message : String(error);
       throw new AcmeError("unavailable", signal.aborted ? "no answer in time" : reason);
     });
-    if (answer.body.length > ACME_ANSWER_BYTES_MAX)
+    if (response.body.length > ACME_ANSWER_BYTES_MAX)
       throw new AcmeError("unavailable", "the answer is too long");
-    const nonce = answer.headers["replay-nonce"];
+    const nonce = response.headers["replay-nonce"];
     if (nonce !== undefined && method !== "HEAD") this.cache.putNonce(nonce);
-    const reply = { ...answer, fields: parseFields(answer.body) };
-    if (answer.status >= 200 && answer.status < 300) return reply;
+    const reply = { ...response, fields: parseFields(response.body) };
+    if (response.status >= 200 && response.status < 300) return reply;
     throw errorOf(reply);
   }
 }

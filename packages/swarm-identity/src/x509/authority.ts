@@ -38,7 +38,7 @@ export function openAuthority(
 export function parseAuthority(pem: string): ParsedCertificate {
   const known = recent.get(pem);
   if (known) return known;
-  const certificate = readOnlyCertificate(pem);
+  const certificate = readSingleCertificate(pem);
   checkAuthority(certificate);
   const [oldest] = recent.keys();
   if (recent.size >= RECENT_MAX && oldest !== undefined) recent.delete(oldest);
@@ -57,7 +57,7 @@ export function badAuthority(reason: string): IdentityError {
   return new IdentityError("bad-authority", `the authority cannot be used: ${reason}`);
 }
 
-function readOnlyCertificate(pem: string): ParsedCertificate {
+function readSingleCertificate(pem: string): ParsedCertificate {
   try {
     const [certificate, ...others] = parseCertificates(pem);
     if (certificate && others.length === 0) return certificate;

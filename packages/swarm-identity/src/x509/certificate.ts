@@ -59,24 +59,24 @@ export interface Issuer {
 
 /** Creates a key and its certificate, both as PEM. Without `issuer`, the certificate is self-signed. */
 export function createCertifiedKey(
-  draft: Omit<CertificateTemplate, "publicKey">,
+  template: Omit<CertificateTemplate, "publicKey">,
   entropy: Entropy,
   issuer?: Issuer,
 ): { readonly certificate: string; readonly key: string } {
   const key = entropy.createKey();
   const publicKey = createPublicKey(key).export({ type: "spki", format: "der" });
-  const signer = issuer ?? { name: draft.subject, keyId: keyIdOf(publicKey), key };
-  const certificate = signCertificate({ ...draft, publicKey }, signer, entropy);
+  const signer = issuer ?? { name: template.subject, keyId: keyIdOf(publicKey), key };
+  const certificate = signCertificate({ ...template, publicKey }, signer, entropy);
   return { certificate, key: exportKey(key) };
 }
 
 /** Signs a certificate and returns it as PEM. */
 export function signCertificate(
-  draft: CertificateTemplate,
+  template: CertificateTemplate,
   issuer: Issuer,
   entropy: Entropy,
 ): string {
-  const { subject, publicKey, extensions, keyId = keyIdOf(publicKey) } = draft;
+  const { subject, publicKey, extensions, keyId = keyIdOf(publicKey) } = template;
   const algorithm = algorithmOf(issuer.key);
   if (!algorithm) throw new IdentityError("bad-authority", "the authority's key cannot sign");
   const content = sequence(
@@ -85,7 +85,7 @@ export function signCertificate(
     encode(Tag.integer, randomSerial(entropy)),
     algorithm.id,
     issuer.name,
-    sequence(encodeTime(draft.notBeforeMs), encodeTime(draft.notAfterMs)),
+    sequence(encodeTime(template.notBeforeMs), encodeTime(template.notAfterMs)),
     subject,
     publicKey,
     encode(0xa3, sequence(...extensions, ...keyIds(keyId, issuer.keyId))),

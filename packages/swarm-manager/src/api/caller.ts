@@ -9,7 +9,7 @@ import {
   text,
 } from "@waggle/swarm-state/schema";
 import { requireConfined, guardStore } from "../features/users/access/guard.ts";
-import { isRestricted, refusal, requireOwner } from "../rules/ownership.ts";
+import { isRestricted, permissionDenied, requireOwner } from "../rules/ownership.ts";
 import { taskRule } from "../features/users/access/service-rules.ts";
 import { ControlError } from "../errors.ts";
 import { checkParameters, requestId } from "../requests.ts";
@@ -129,5 +129,5 @@ function requireTaskAccess(view: View, caller: Caller, taskId: string): void {
     ? "the port mode host"
     : taskRule(task.spec, { view, caller });
   if (refused !== undefined)
-    throw refusal(caller, `enter task ${task.id}, because it has ${refused}`);
+    throw permissionDenied(caller, `enter task ${task.id}, because it has ${refused}`);
 }

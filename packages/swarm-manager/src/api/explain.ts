@@ -1,6 +1,6 @@
 import type { Transaction } from "@waggle/swarm-state";
 import type { ControlContext, ReadMethods } from "../control/method.ts";
-import { type ExplainContext, ranked } from "../explain/context.ts";
+import { type ExplainContext, rankFindings } from "../explain/context.ts";
 import type { ChangePreview, Explanation, ProposedChange } from "../explain/explanation.ts";
 import { withFailingWork } from "../explain/failing-work.ts";
 import { withFork } from "../explain/fork.ts";
@@ -42,27 +42,27 @@ export const explainReads: ReadMethods<ExplainReads> = {
 };
 
 async function explainObject(
-  facts: ExplainContext,
+  context: ExplainContext,
   { kind, id }: Pick<NamedObject, "kind" | "id">,
   { gossip, managers }: ControlContext,
 ): Promise<Explanation> {
-  const { view } = facts;
+  const { view } = context;
   if (kind === "task") {
     const { explainTask } = await import("../explain/task-findings.ts");
-    return explainTask(facts, requireObject(view, kind, id));
+    return explainTask(context, requireObject(view, kind, id));
   }
   if (kind === "service") {
     const { explainService } = await import("../explain/explain-service.ts");
     const { explainDeployment } = await import("../features/stacks/explain.ts");
     const { explainRoutes } = await import("../features/routes/views.ts");
     const service = requireObject(view, kind, id);
-    const own = await explainService(facts, service);
-    const findings = ranked([...own.findings, ...(await explainRoutes(facts, [service]))]);
+    const own = await explainService(context, service);
+    const findings = rankFindings([...own.findings, ...(await explainRoutes(context, [service]))]);
     return { ...own, findings: [...findings, ...explainDeployment(view, service)] };
   }
   const { explainNode } = await import("../explain/explain-node.ts");
   const isSilent = gossip?.stateOf(id) === "suspect" || gossip?.stateOf(id) === "dead";
-  return explainNode(facts, requireObject(view, kind, id), {
+  return explainNode(context, requireObject(view, kind, id), {
     suspicion: isSilent ? gossip.suspicionOf?.(id) : undefined,
     manager: managers().get(id),
   });

@@ -53,10 +53,10 @@ export function createForwardingControlApi(options: ForwardingOptions): ControlA
   const isOffered = (name: string): boolean => local[name] !== undefined;
   const api: Record<string, Methods[string]> = {};
   for (const name of Object.keys(READ_METHODS).filter(isOffered))
-    api[name] = (...args) => retryWhileUndone(options, () => call(local, name, args));
+    api[name] = (...args) => retryIfNotApplied(options, () => call(local, name, args));
   for (const name of CONTROL_WRITES.filter(isOffered))
     api[name] = (request) =>
-      retryWhileUndone(options, (deadlineMs) => {
+      retryIfNotApplied(options, (deadlineMs) => {
         if (options.isLeader()) return call(local, name, [request]);
         const timeoutMs = timeoutOf(name, request);
         const leftMs = timeoutMs ?? Math.max(0, deadlineMs - options.clock.now());
@@ -76,7 +76,7 @@ function call(api: Methods, name: string, args: unknown[]): Promise<unknown> {
   return method.apply(api, args);
 }
 
-async function retryWhileUndone<T>(
+async function retryIfNotApplied<T>(
   { clock, isOver, onLeaderChanged, retryForMs = FORWARD_RETRY_FOR_MS }: ForwardingOptions,
   attempt: (deadlineMs: number) => Promise<T>,
 ): Promise<T> {
@@ -87,7 +87,7 @@ async function retryWhileUndone<T>(
     try {
       return await attempt(deadlineMs);
     } catch (error) {
-      if (!surelyUndone(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs)
+      if (!isSafeToRetry(error) || isOver?.() === true || clock.now() + delayMs > deadlineMs)
         throw error;
     }
     const leaderChanged = new AbortController();
@@ -97,7 +97,7 @@ async function retryWhileUndone<T>(
   }
 }
 
-function surelyUndone(error: unknown): error is ControlError {
+function isSafeToRetry(error: unknown): error is ControlError {
   return isControlError(error) && (error.code === "no-leader" || error.code === "unavailable");
 }
 

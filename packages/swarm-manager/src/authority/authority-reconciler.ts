@@ -24,13 +24,13 @@ export interface AuthorityReconcilerOptions extends Pick<
   readonly crypto: CryptoPort;
   readonly sharedSecret?: string | undefined;
   /** Called in the transaction that locks out a compromised manager, to discard other stolen keys. */
-  readonly onTheftEnded: (tx: Transaction) => void;
+  readonly onCompromiseEnded: (tx: Transaction) => void;
 }
 
 /** A change of the cluster object, and when it is due. */
 interface Step {
   readonly dueMs: number;
-  readonly take: (nowMs: number) => Cluster;
+  readonly apply: (nowMs: number) => Cluster;
   /** Whether this step locks out a compromised manager. New keys are safe only from then on. */
   readonly endsTheft?: boolean | undefined;
 }
@@ -39,7 +39,7 @@ interface Step {
 export class AuthorityReconciler implements LeaderReconciler {
   readonly name = "authority";
   readonly #options: AuthorityReconcilerOptions;
-  readonly #gossipKeysRestUntilMs: number;
+  readonly #gossipRotationNotBeforeMs: number;
   #awaited: AwaitedNodes | undefined;
 
   constructor(options: AuthorityReconcilerOptions) {
@@ -47,7 +47,7 @@ export class AuthorityReconciler implements LeaderReconciler {
     const nowMs = options.clock.now();
     const keys = securedCluster(options.store.view())?.keys;
     const isOverdue = keys !== undefined && gossipKeysDueMs(keys) <= nowMs;
-    this.#gossipKeysRestUntilMs = isOverdue ? nowMs + OVERDUE_GOSSIP_KEY_DELAY_MS : 0;
+    this.#gossipRotationNotBeforeMs = isOverdue ? nowMs + OVERDUE_GOSSIP_KEY_DELAY_MS : 0;
   }
 
   describe(): string {
@@ -68,12 +68,12 @@ export class AuthorityReconciler implements LeaderReconciler {
   }
 
   async reconcile(): Promise<number> {
-    const { store, onTheftEnded } = this.#options;
+    const { store, onCompromiseEnded } = this.#options;
     await store.update((tx) => {
       const step = this.#steps(tx).find(({ dueMs }) => dueMs <= tx.nowMs);
       if (step === undefined) return;
-      tx.update(step.take(tx.nowMs));
-      if (step.endsTheft === true) onTheftEnded(tx);
+      tx.update(step.apply(tx.nowMs));
+      if (step.endsTheft === true) onCompromiseEnded(tx);
     });
     return Math.min(...this.#steps(store.view()).map(({ dueMs }) => dueMs));
   }
@@ -100,14 +100,14 @@ export class AuthorityReconciler implements LeaderReconciler {
     const cluster = clusterOf(view);
     if (cluster === undefined || stateVersionOf(view) < AUTHORITY_STATE_VERSION) return [];
     const { crypto, sharedSecret } = this.#options;
-    return [{ dueMs: 0, take: (nowMs) => createAuthority(cluster, nowMs, crypto, sharedSecret) }];
+    return [{ dueMs: 0, apply: (nowMs) => createAuthority(cluster, nowMs, crypto, sharedSecret) }];
   }
 
   #gossipStep(cluster: SecuredCluster): Step {
     const createSecret = (): string => this.#options.crypto.createSecret();
     return {
-      dueMs: Math.max(gossipKeysDueMs(cluster.keys), this.#gossipKeysRestUntilMs),
-      take: (nowMs) => ({ ...cluster, keys: rotateGossipKeys(cluster.keys, nowMs, createSecret) }),
+      dueMs: Math.max(gossipKeysDueMs(cluster.keys), this.#gossipRotationNotBeforeMs),
+      apply: (nowMs) => ({ ...cluster, keys: rotateGossipKeys(cluster.keys, nowMs, createSecret) }),
     };
   }
 
@@ -116,14 +116,14 @@ export class AuthorityReconciler implements LeaderReconciler {
     if (authority.upgrade?.stage === "switching") {
       const dueMs =
         authority.upgrade.sinceMs + PROPAGATION_MS + swarmSizeOf(view) * SWITCH_MS_PER_NODE;
-      return [{ dueMs, take: (nowMs) => completeSwitch(cluster, nowMs) }];
+      return [{ dueMs, apply: (nowMs) => completeSwitch(cluster, nowMs) }];
     }
     // The issuer keys differ while another rotation is being committed.
     if (this.#awaited?.issuerKey !== signingRoot(authority).issuer.publicKey) return [];
     const dueMs = this.#awaited.endMs();
     const endsTheft = authority.rotation?.isCompromised;
     return authority.upgrade?.stage === "issuing"
-      ? [{ dueMs, take: (nowMs) => beginSwitch(cluster, nowMs) }]
-      : [{ dueMs, endsTheft, take: () => completeRotation(cluster, this.#options) }];
+      ? [{ dueMs, apply: (nowMs) => beginSwitch(cluster, nowMs) }]
+      : [{ dueMs, endsTheft, apply: () => completeRotation(cluster, this.#options) }];
   }
 }

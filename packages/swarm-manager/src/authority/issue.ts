@@ -44,7 +44,7 @@ export function issueCertificate(
   const isAccepted =
     applicant.type === "member"
       ? isKeyOfNode(tx, applicant)
-      : mayGetFirst(cluster, node, applicant.type, signed.keyHash);
+      : mayIssueFirstCertificate(cluster, node, applicant.type, signed.keyHash);
   if (!isAccepted) throw keyNotAccepted(node);
   const previousKeyHash = applicant.type === "member" ? applicant.keyHash : undefined;
   tx.update({ ...node, certificate: recordOf(node, signed, previousKeyHash) });
@@ -95,7 +95,7 @@ function requireAuthority(view: View): SecuredCluster {
   throw new ControlError("unavailable", "this swarm has no certificate authority yet");
 }
 
-function mayGetFirst(
+function mayIssueFirstCertificate(
   { authority: { upgrade } }: SecuredCluster,
   node: Node,
   type: "new" | "shared-secret",

@@ -24,8 +24,8 @@ export function beginRotation(
   const { root, key } = request.own ? crypto.importRoot(request.own) : crypto.createRoot();
   const isInUse = root.certificate === signingRoot(authority).certificate;
   if (isInUse && !request.isCompromised) return cluster;
-  const present = { certificate: authority.root.certificate, key: keys.root };
-  const bridge = crypto.crossSign(present, root.certificate);
+  const currentRoot = { certificate: authority.root.certificate, key: keys.root };
+  const bridge = crypto.crossSign(currentRoot, root.certificate);
   const isCompromised = request.isCompromised || authority.rotation?.isCompromised === true;
   return {
     ...cluster,

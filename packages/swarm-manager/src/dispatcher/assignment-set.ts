@@ -40,16 +40,16 @@ export class AssignmentSet {
   readonly #relayNetworks = new RelayNetworks();
   readonly #networks: NodeNetworks;
   /** Whether the agent needs a complete set next, not only changes. */
-  #isNew = true;
+  #needsCompleteSet = true;
   /** The remaining messages of a complete set whose first one was sent. No other message may be sent before them. */
-  #begun: readonly (() => Assignments)[] = [];
+  #remainingMessages: readonly (() => Assignments)[] = [];
   #urgency: Urgency = "now";
 
   constructor(options: AssignmentSetOptions) {
     this.#options = options;
     this.#files = new NodeFiles(options.onFileUse);
     this.#networks = new NodeNetworks(options.networks, {
-      networkChanged: (isUrgent) => this.#raise(isUrgent ? "now" : "soon"),
+      networkChanged: (isUrgent) => this.#raiseUrgency(isUrgent ? "now" : "soon"),
     });
   }
 
@@ -59,37 +59,37 @@ export class AssignmentSet {
 
   /** Starts over with a complete set, after a snapshot has replaced the state. */
   restart(): void {
-    this.#isNew = true;
+    this.#needsCompleteSet = true;
     this.#networks.close();
-    this.#raise("now");
+    this.#raiseUrgency("now");
   }
 
   /** Records that a task of the node was created or changed. */
   noteTask(task: Task): void {
-    if (this.#isNew) return;
+    if (this.#needsCompleteSet) return;
     if (this.#relayNetworks.note(task)) this.noteNode();
     this.#files.noteTask(task);
-    if (this.#tasks.note(task) || this.#files.hasNew) this.#raise("soon");
+    if (this.#tasks.note(task) || this.#files.hasNew) this.#raiseUrgency("soon");
   }
 
   noteTaskRemoval(taskId: string): void {
-    if (this.#isNew) return;
+    if (this.#needsCompleteSet) return;
     if (this.#relayNetworks.noteRemoval(taskId)) this.noteNode();
     this.#files.noteTaskRemoval(taskId);
-    if (this.#tasks.noteRemoval(taskId) || this.#files.hasNew) this.#raise("soon");
+    if (this.#tasks.noteRemoval(taskId) || this.#files.hasNew) this.#raiseUrgency("soon");
   }
 
   /** Records that a secret or config changed. */
   noteFile(key: string): void {
-    if (!this.#isNew && this.#files.noteFile(key)) this.#raise("soon");
+    if (!this.#needsCompleteSet && this.#files.noteFile(key)) this.#raiseUrgency("soon");
   }
 
   /** Records that the node's networks may have changed. */
   noteNode(): void {
     const networkIds = this.#networkIds();
-    if (this.#isNew || !this.#networks.move(networkIds)) return;
-    this.#tasks.move(networkIds, this.#view().tasksOfNode(this.#options.nodeId));
-    this.#raise("soon");
+    if (this.#needsCompleteSet || !this.#networks.setNetworks(networkIds)) return;
+    this.#tasks.setNetworks(networkIds, this.#view().tasksOfNode(this.#options.nodeId));
+    this.#raiseUrgency("soon");
   }
 
   /**
@@ -97,15 +97,18 @@ export class AssignmentSet {
    * `close`.
    */
   prepare(): boolean {
-    return this.#isNew && this.#networks.prepare(this.#networkIds());
+    return this.#needsCompleteSet && this.#networks.prepare(this.#networkIds());
   }
 
   /** Returns the next message: first the complete set, then changes. Undefined if there is nothing to send. */
   take(): Assignments | undefined {
-    if (this.#begun.length === 0 && (this.#isNew || !this.#networks.catchUp()))
-      this.#begun = this.#everything();
-    const [next = () => this.#changes(), ...rest] = this.#begun;
-    this.#begun = rest;
+    if (
+      this.#remainingMessages.length === 0 &&
+      (this.#needsCompleteSet || !this.#networks.catchUp())
+    )
+      this.#remainingMessages = this.#buildCompleteSet();
+    const [next = () => this.#changes(), ...rest] = this.#remainingMessages;
+    this.#remainingMessages = rest;
     const message = next();
     this.#urgency = this.#hasMore() ? "now" : "never";
     return message;
@@ -113,14 +116,14 @@ export class AssignmentSet {
 
   /** Call it when the session ends. */
   close(): void {
-    this.#isNew = true;
+    this.#needsCompleteSet = true;
     this.#networks.close();
     this.#files.clear();
     this.#options.onClose();
   }
 
-  #everything(): (() => Assignments)[] {
-    this.#isNew = false;
+  #buildCompleteSet(): (() => Assignments)[] {
+    this.#needsCompleteSet = false;
     this.#relayNetworks.restart(this.#view().tasksOfNode(this.#options.nodeId));
     const networkIds = this.#networkIds();
     const messages = this.#networks.restart(networkIds);
@@ -162,8 +165,8 @@ export class AssignmentSet {
 
   #hasMore(): boolean {
     return (
-      this.#isNew ||
-      this.#begun.length > 0 ||
+      this.#needsCompleteSet ||
+      this.#remainingMessages.length > 0 ||
       this.#networks.hasChanges ||
       this.#files.hasNew ||
       this.#tasks.isWaiting ||
@@ -201,7 +204,7 @@ export class AssignmentSet {
     return this.#options.view();
   }
 
-  #raise(urgency: "soon" | "now"): void {
+  #raiseUrgency(urgency: "soon" | "now"): void {
     if (this.#urgency === urgency || this.#urgency === "now") return;
     this.#urgency = urgency;
     this.#options.onChange();

@@ -103,7 +103,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   readonly #assignments: AssignmentSource;
   readonly #batcher: StatusBatcher;
   readonly #reporter: SessionReporter;
-  readonly #late: LateSessionWatch;
+  readonly #lateSessions: LateSessionWatch;
   readonly #unsubscribe: () => void;
   /** All connections, including those that have not sent `hello` yet. */
   readonly #sessions = new Map<Session, Promise<void>>();
@@ -128,7 +128,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#assignments = new AssignmentSource(() => options.store.view());
     this.#batcher = new StatusBatcher(leader, clock, logger);
     this.#reporter = new SessionReporter({ managerId, leader, clock, stateVersion });
-    this.#late = new LateSessionWatch(options);
+    this.#lateSessions = new LateSessionWatch(options);
     this.#managers = options.managers();
     this.#stateVersion = stateVersionOf(options.store.view());
     this.#unsubscribe = options.store.subscribe((event) => this.#onEvent(event));
@@ -231,7 +231,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     );
     const { index } = this.#options.store.view();
     const wantsHeartbeats = hello.offersHeartbeats;
-    if (wantsHeartbeats === true) this.#late.add(session);
+    if (wantsHeartbeats === true) this.#lateSessions.add(session);
     session.accept(
       { sessionId: this.#options.newId(), managers: this.#managers, index, wantsHeartbeats },
       assignments,
@@ -247,7 +247,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   heard(session: Session): void {
-    this.#late.heard(session);
+    this.#lateSessions.heard(session);
   }
 
   trustOf({ nodeId, peer }: Session): Trust | undefined {
@@ -261,7 +261,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   ended(session: Session, reason: "bye" | "lost"): void {
     const { nodeId, sessionId } = session;
     if (this.#byNode.get(nodeId) === session) this.#byNode.delete(nodeId);
-    this.#reporter.closed(sessionId, { reason, silentMs: this.#late.remove(session) });
+    this.#reporter.closed(sessionId, { reason, silentMs: this.#lateSessions.remove(session) });
   }
 
   #onEvent(event: ChangeEvent): void {
@@ -279,7 +279,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
         if (type === "delete") this.#byNode.get(object.id)?.refuse(true, "node not found");
         // The leader marked the node down. If it is still alive, it opens a new session.
         else if (object.status.state === "down") this.#onDown(object.id);
-        else this.#checkAgain(this.#byNode.get(object.id));
+        else this.#reauthenticate(this.#byNode.get(object.id));
         if (type !== "delete") this.#confirmRestart(object);
         trustChanged ||= swarmSizeOf(this.#options.store.view()) !== this.#swarmSize;
       } else if (object.kind === "cluster") {
@@ -291,7 +291,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     if (managersChanged) this.managersChanged();
     if (!trustChanged) return;
     this.#swarmSize = swarmSizeOf(this.#options.store.view());
-    for (const session of this.#byNode.values()) this.#checkAgain(session);
+    for (const session of this.#byNode.values()) this.#reauthenticate(session);
   }
 
   #confirmRestart({ id, status }: Node): void {
@@ -326,7 +326,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
   }
 
   /** Authenticates the session's peer again, which TLS does only once. If its key was replaced since, the agent reconnects with the new one. */
-  #checkAgain(session: Session | undefined): void {
+  #reauthenticate(session: Session | undefined): void {
     if (session === undefined) return;
     if (this.#isAuthentic(session)) session.checkTrust();
     else session.drop();

@@ -14,7 +14,7 @@ const frames = new WeakMap<DispatcherMessage, Uint8Array>();
  * @throws SessionCodecError
  */
 export function* framesOf(message: DispatcherMessage): Generator<Uint8Array, void, undefined> {
-  const halves = halvesOf(message);
+  const halves = splitInHalf(message);
   if (halves === undefined) {
     yield encodeDispatcherMessage(message);
     return;
@@ -27,7 +27,7 @@ export function* framesOf(message: DispatcherMessage): Generator<Uint8Array, voi
 /**
  * Splits assignments into two messages, dependencies first, since tasks need them. Undefined if that is not possible.
  */
-function halvesOf(message: DispatcherMessage): readonly DispatcherMessage[] | undefined {
+function splitInHalf(message: DispatcherMessage): readonly DispatcherMessage[] | undefined {
   if (message.type !== "assignments") return undefined;
   const { tasks, dependencies = [] } = message;
   const count = dependencies.length + tasks.length;
@@ -56,8 +56,8 @@ function part(
 
 function frameIfItFits(message: DispatcherMessage): Uint8Array | undefined {
   if (message.type === "assignments" && isSurelyTooLarge(message)) return undefined;
-  const kept = frames.get(message);
-  if (kept !== undefined) return kept;
+  const cached = frames.get(message);
+  if (cached !== undefined) return cached;
   try {
     const frame = encodeDispatcherMessage(message);
     if (Object.isFrozen(message)) frames.set(message, frame);

@@ -2,7 +2,7 @@ import type { Clock } from "../clock.ts";
 import type { LeaderPort } from "./leader-port.ts";
 import { LATE_REPORT_INTERVAL_MS, SESSION_LATE_MS, SILENCE_TICK_MS } from "./limits.ts";
 
-interface Watched {
+interface WatchedSession {
   readonly nodeId: string;
   readonly sessionId: string;
 }
@@ -17,9 +17,9 @@ interface LateSessionWatchOptions {
 export class LateSessionWatch {
   readonly #options: LateSessionWatchOptions;
   /** The time of the first tick after the last message of each session, oldest first. */
-  readonly #heardAtMs = new Map<Watched, number>();
+  readonly #heardAtMs = new Map<WatchedSession, number>();
   /** Sessions that the leader may consider late. */
-  readonly #reported = new Set<Watched>();
+  readonly #reported = new Set<WatchedSession>();
   /** The sum of all ticks. Not a clock: a manager that is frozen or slow must not blame its agents for that time. */
   #tickedMs = 0;
   #reportedAtMs = -Infinity;
@@ -31,17 +31,17 @@ export class LateSessionWatch {
   }
 
   /** Starts watching a new session whose agent sends heartbeats. */
-  add(session: Watched): void {
+  add(session: WatchedSession): void {
     this.#heardAtMs.set(session, this.#tickedMs + SILENCE_TICK_MS);
     if (this.#cancelTimer === undefined) this.#schedule();
   }
 
-  heard(session: Watched): void {
+  heard(session: WatchedSession): void {
     if (this.#heardAtMs.delete(session)) this.add(session);
   }
 
   /** Stops watching a session. Returns how long the session had been silent, if it was watched. */
-  remove(session: Watched): number | undefined {
+  remove(session: WatchedSession): number | undefined {
     if (!this.#heardAtMs.has(session)) return undefined;
     const silentMs = this.#silenceOf(session);
     this.#heardAtMs.delete(session);
@@ -53,11 +53,11 @@ export class LateSessionWatch {
     return silentMs;
   }
 
-  #silenceOf(session: Watched): number {
+  #silenceOf(session: WatchedSession): number {
     return Math.max(0, this.#tickedMs - (this.#heardAtMs.get(session) ?? Infinity));
   }
 
-  #isLate(session: Watched): boolean {
+  #isLate(session: WatchedSession): boolean {
     return this.#silenceOf(session) >= SESSION_LATE_MS;
   }
 

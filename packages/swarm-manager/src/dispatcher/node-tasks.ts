@@ -37,7 +37,7 @@ export class NodeTasks {
   }
 
   /** Changes the node's networks. `tasks` are all tasks of the node. */
-  move(networkIds: ReadonlySet<string>, tasks: Iterable<Task>): void {
+  setNetworks(networkIds: ReadonlySet<string>, tasks: Iterable<Task>): void {
     this.#networkIds = networkIds;
     for (const task of tasks) this.note(task);
   }

@@ -18,7 +18,7 @@ interface SessionReporterOptions {
   readonly stateVersion?: (() => number) | undefined;
 }
 
-type Ending = Pick<SessionClosed, "reason" | "silentMs">;
+type SessionEnd = Pick<SessionClosed, "reason" | "silentMs">;
 
 interface Entry {
   readonly session: ReportedSession;
@@ -48,7 +48,7 @@ export class SessionReporter {
   }
 
   /** Reports the end of a session. Does nothing for one that was never opened. */
-  closed(sessionId: string, ending: Ending): void {
+  closed(sessionId: string, ending: SessionEnd): void {
     const entry = this.#entries.get(sessionId);
     if (entry === undefined) return;
     this.#entries.delete(sessionId);
@@ -93,7 +93,7 @@ export class SessionReporter {
   }
 
   /** Reports a closed session. If many attempts fail, reports all open sessions instead; the ended one is not among them. */
-  async #reportClosed(session: ReportedSession, ending: Ending): Promise<void> {
+  async #reportClosed(session: ReportedSession, ending: SessionEnd): Promise<void> {
     const { nodeId, sessionId } = session;
     const { leader, managerId } = this.#options;
     let attempts = 0;

@@ -220,14 +220,14 @@ export class Session {
   async #pump(): Promise<void> {
     this.#sending = true;
     try {
-      const { slicer: turns } = this.#hooks;
-      await turns.pause();
-      while (this.#state === "open" && this.#assignments?.prepare() === true) await turns.pause();
+      const { slicer } = this.#hooks;
+      await slicer.pause();
+      while (this.#state === "open" && this.#assignments?.prepare() === true) await slicer.pause();
       for (let message = this.#next(); message !== undefined; message = this.#next()) {
-        await turns.pause();
+        await slicer.pause();
         for (const frame of framesOf(message)) {
           await this.#send(frame);
-          await turns.pause();
+          await slicer.pause();
         }
       }
     } catch (error) {

@@ -12,7 +12,7 @@ import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 
 /** The stored image and the bundles of the service that no manager has any more. */
-export function lostArtifacts(view: View, { spec }: Service): readonly Finding[] {
+export function explainLostArtifacts(view: View, { spec }: Service): readonly Finding[] {
   const { container } = spec.task;
   return artifactsOf(container).flatMap((digest) => {
     const artifact = findArtifact(view, digest);
@@ -34,7 +34,7 @@ export function lostArtifacts(view: View, { spec }: Service): readonly Finding[]
 }
 
 /** Why a demoted node is still a manager. */
-export function waitingDemotion(view: View, node: Node): readonly Finding[] {
+export function explainWaitingDemotion(view: View, node: Node): readonly Finding[] {
   const { scarce, last } = missingCopies(view, node);
   if (scarce === 0) return [];
   const text = `It stays a manager until the others have copied its images and bundles: ${scarce} left.`;
@@ -56,7 +56,7 @@ export function waitingDemotion(view: View, node: Node): readonly Finding[] {
 }
 
 /** Reports a process that can read its node's keys. A process with a bundle runs as an unprivileged user, except where its spec or its node rules that out. */
-export function readsNodeKeys(
+export function explainNodeKeyAccess(
   view: View,
   { spec }: Service,
   nodeIds: ReadonlySet<string>,

@@ -2,7 +2,7 @@ import type { Annotations, Task, View } from "@waggle/swarm-state";
 import { localVolumesOf } from "@waggle/swarm-state/internal";
 import { groupBy } from "../internal/maps.ts";
 import { clusterOfService } from "../planner/clusters/lookup.ts";
-import { clusterMembers, isMissing, type Member } from "../planner/clusters/members.ts";
+import { clusterMembers, isMissing, type ClusterMember } from "../planner/clusters/members.ts";
 import { isAvailable, wasAssigned } from "../planner/task-predicates.ts";
 import { pinnedVolumesOf } from "../planner/volumes/pins.ts";
 import { namedNode } from "../rules/format.ts";
@@ -12,16 +12,18 @@ import type { Finding } from "./explanation.ts";
 /** What endangers the quorum of these services' clusters. */
 export function explainClusters(view: View, services: Iterable<Annotations>): Finding[] {
   return clustersOf(view, services).flatMap((members) => [
-    ...missingMembers(members),
-    ...sharedNodes(view, members),
+    ...explainMissingMembers(members),
+    ...explainSharedNodes(view, members),
   ]);
 }
 
 /** Why clusters cannot do without the node now. */
-export function clustersOfNode(view: View, nodeId: string): Finding[] {
+export function explainClustersOnNode(view: View, nodeId: string): Finding[] {
   const services = Array.from(view.tasksOfNode(nodeId), ({ service }) => service);
   return clustersOf(view, services).flatMap((members) => {
-    const shared = sharedNodes(view, members).filter(({ related }) => related[0]?.id === nodeId);
+    const shared = explainSharedNodes(view, members).filter(
+      ({ related }) => related[0]?.id === nodeId,
+    );
     const here = members.filter((each) => !isMissing(each) && each.running?.nodeId === nodeId);
     const missing = members.filter(isMissing);
     if (here.length === 0 || missing.length === 0) return shared;
@@ -30,7 +32,7 @@ export function clustersOfNode(view: View, nodeId: string): Finding[] {
   });
 }
 
-export function missingMembers(members: readonly Member[]): Finding[] {
+export function explainMissingMembers(members: readonly ClusterMember[]): Finding[] {
   const missing = members.filter(isMissing);
   const others = members.filter((member) => !isMissing(member));
   if (missing.length === 0 || others.length === 0) return [];
@@ -39,8 +41,9 @@ export function missingMembers(members: readonly Member[]): Finding[] {
 }
 
 /** The nodes that have several members, and without which no majority is left. */
-export function sharedNodes(view: View, members: readonly Member[]): Finding[] {
-  const taskOf = ({ live }: Member): Task | undefined => live.findLast(wasAssigned) ?? live.at(-1);
+export function explainSharedNodes(view: View, members: readonly ClusterMember[]): Finding[] {
+  const taskOf = ({ live }: ClusterMember): Task | undefined =>
+    live.findLast(wasAssigned) ?? live.at(-1);
   const byNode = groupBy(members, (member) => {
     const task = taskOf(member);
     if (task === undefined) return "";
@@ -75,15 +78,15 @@ function howToSeparate(tasks: readonly Task[], hasSpareNode: boolean): string {
     : `${first} move a member: \`swarm-node volume move ${volume} NODE\`.`;
 }
 
-function clustersOf(view: View, services: Iterable<Annotations>): Member[][] {
+function clustersOf(view: View, services: Iterable<Annotations>): ClusterMember[][] {
   const byCluster = groupBy(services, (service) => clusterOfService(view, service));
   return Array.from(byCluster.values(), ([service]) => clusterMembers(view, service));
 }
 
-function adviceFor([first]: readonly Member[]): string[] {
+function adviceFor([first]: readonly ClusterMember[]): string[] {
   return [`Bring it back first: \`swarm-node explain service ${first?.service ?? ""}\`.`];
 }
 
-function namesOf(members: readonly Member[]): string {
+function namesOf(members: readonly ClusterMember[]): string {
   return members.map(({ name }) => name).join(", ");
 }

@@ -17,7 +17,7 @@ function effectOf({ kind, subject }: NodeCondition): string | undefined {
 }
 
 /** Names the component that a condition concerns, e.g. `the Docker Engine` or `network back`. */
-export function partOf(view: View, { kind, subject = "" }: NodeCondition): string {
+export function componentName(view: View, { kind, subject = "" }: NodeCondition): string {
   switch (kind) {
     case "engine":
       return "the Docker Engine";
@@ -44,7 +44,7 @@ export function conditionFindings(view: View, node: Node): readonly Finding[] {
   return conditionsOf(node).map((condition) => {
     const effect = effectOf(condition);
     const details = effect === undefined ? [condition.message] : [condition.message, effect];
-    return problem("node-condition", `It has a problem with ${partOf(view, condition)}.`, {
+    return problem("node-condition", `It has a problem with ${componentName(view, condition)}.`, {
       details,
     });
   });
@@ -53,12 +53,12 @@ export function conditionFindings(view: View, node: Node): readonly Finding[] {
 /** The finding for a running task that a condition of its node impairs. */
 export function impairedFinding(view: View, nodeId: string, condition: NodeCondition): Finding {
   const node = namedNode(view, nodeId);
-  const text = `Node ${node.name} has a problem with ${partOf(view, condition)}, so it gets traffic only if no other task is ready.`;
+  const text = `Node ${node.name} has a problem with ${componentName(view, condition)}, so it gets traffic only if no other task is ready.`;
   return problem("node-condition", text, { details: [condition.message], related: [node] });
 }
 
 /** The published ports of the service that some nodes cannot open. */
-export async function closedPorts(
+export async function explainClosedPorts(
   { view, pause }: ExplainContext,
   { endpoint }: Service,
 ): Promise<readonly Finding[]> {

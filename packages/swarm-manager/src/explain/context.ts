@@ -11,9 +11,9 @@ export interface ExplainContext {
   readonly pause: () => Promise<void> | undefined;
 }
 
-type Parts = Partial<Pick<Finding, "details" | "advice" | "atMs" | "related">>;
+type FindingOptions = Partial<Pick<Finding, "details" | "advice" | "atMs" | "related">>;
 
-export function info(cause: FindingCause, text: string, parts: Parts = {}): Finding {
+export function info(cause: FindingCause, text: string, parts: FindingOptions = {}): Finding {
   const { details = [], advice = [], atMs } = parts;
   const related = new Map(parts.related?.map((object) => [object.id, object]));
   related.delete("");
@@ -21,7 +21,7 @@ export function info(cause: FindingCause, text: string, parts: Parts = {}): Find
   return { cause, severity: "info", text, details, advice, atMs, related: first };
 }
 
-export function problem(cause: FindingCause, text: string, parts: Parts = {}): Finding {
+export function problem(cause: FindingCause, text: string, parts: FindingOptions = {}): Finding {
   return { ...info(cause, text, parts), severity: "problem" };
 }
 
@@ -29,7 +29,7 @@ export function problem(cause: FindingCause, text: string, parts: Parts = {}): F
 const EFFECTS: ReadonlySet<FindingCause> = new Set(["deploying", "route"] as const);
 
 /** Sorts and limits findings: problems first, causes before their effects, and gossip suspicions last. */
-export function ranked(findings: readonly Finding[]): readonly Finding[] {
+export function rankFindings(findings: readonly Finding[]): readonly Finding[] {
   const rank = ({ severity, cause }: Finding): number => {
     if (severity === "problem") return EFFECTS.has(cause) ? 1 : 0;
     return cause === "node-votes" ? 4 : cause === "route" ? 3 : 2;

@@ -17,19 +17,19 @@ import {
   nodeArgument,
   serviceOf,
 } from "../rules/format.ts";
-import { waitingDemotion } from "./artifacts.ts";
+import { explainWaitingDemotion } from "./artifacts.ts";
 import { backupFindings } from "./backups.ts";
-import { clustersOfNode } from "./clusters.ts";
+import { explainClustersOnNode } from "./clusters.ts";
 import { conditionFindings } from "./conditions.ts";
-import { type ExplainContext, info, problem, ranked } from "./context.ts";
+import { type ExplainContext, info, problem, rankFindings } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { downText, heldFinding, votesOn } from "./outage.ts";
+import { downText, heldFinding, explainFailureDetection } from "./outage.ts";
 import { createFeasibilityCheck } from "./placement.ts";
-import { pointsOfNode } from "./recovery-points.ts";
-import { standbysOfNode } from "./standby.ts";
+import { explainNodePoints } from "./recovery-points.ts";
+import { explainNodeStandbys } from "./standby.ts";
 import { agreementOf, stateFindings } from "./state-check.ts";
-import { volumesOfNode } from "./volumes.ts";
+import { explainNodeVolumes } from "./volumes.ts";
 
 const START_ADVICE =
   "Start it on its machine: `sudo systemctl start swarm-node`, or `swarm-node run` with the same options as before.";
@@ -48,9 +48,9 @@ export function findingsOfNode(
 ): Finding[] {
   const { view } = context;
   const name = nodeArgument(view, node.id);
-  const findings = [...liveness(context, node, suspicion), ...conditionFindings(view, node)];
-  findings.push(...waitingDemotion(view, node));
-  findings.push(...volumesOfNode(context, node), ...standbysOfNode(context, node.id));
+  const findings = [...explainLiveness(context, node, suspicion), ...conditionFindings(view, node)];
+  findings.push(...explainWaitingDemotion(view, node));
+  findings.push(...explainNodeVolumes(context, node), ...explainNodeStandbys(context, node.id));
   if (manager?.reachability === "unreachable") {
     const advice = [
       `If it is lost: \`swarm-node node update --role worker ${name}\`, then add another manager.`,
@@ -64,14 +64,17 @@ export function findingsOfNode(
 export async function explainNode(
   context: ExplainContext,
   node: Node,
-  facts: LiveNodeStatus,
+  liveStatus: LiveNodeStatus,
 ): Promise<Explanation> {
   const { view } = context;
   const name = nodeArgument(view, node.id);
-  const findings = [...clustersOfNode(view, node.id), ...findingsOfNode(context, node, facts)];
+  const findings = [
+    ...explainClustersOnNode(view, node.id),
+    ...findingsOfNode(context, node, liveStatus),
+  ];
   // Backups concern the whole swarm, so every manager reports them.
   if (node.manager !== undefined) findings.push(...backupFindings(context));
-  findings.push(...stateFindings(view, facts.manager), ...pointsOfNode(view, node));
+  findings.push(...stateFindings(view, liveStatus.manager), ...explainNodePoints(view, node));
   const { availability } = node.spec;
   const advice = [`Make it active: \`swarm-node node update --availability active ${name}\`.`];
   if (availability === "drain")
@@ -84,8 +87,8 @@ export async function explainNode(
     findings.push(...(await explainRejectedTasks(context, node)));
   return {
     ...namedNode(view, node.id),
-    summary: [summaryOf(view, node), ...agreementOf(facts.manager)].join(" "),
-    findings: ranked(findings),
+    summary: [summaryOf(view, node), ...agreementOf(liveStatus.manager)].join(" "),
+    findings: rankFindings(findings),
   };
 }
 
@@ -100,7 +103,7 @@ function summaryOf(view: View, node: Node): string {
   return `${state} Reserved: ${cpus}, ${bytesText(usage.memoryBytes)} of ${bytesText(total.memoryBytes)}.`;
 }
 
-function* liveness(
+function* explainLiveness(
   context: ExplainContext,
   node: Node,
   suspicion: Suspicion | undefined,
@@ -125,7 +128,7 @@ function* liveness(
     const remove = `If it is permanently lost, ${demote}remove it: \`swarm-node node rm ${nodeArgument(view, node.id)}\`.`;
     const text = `It was marked as down because ${downText(status.message)}.`;
     yield problem("node-down", text, { atMs: outage?.atMs, advice: [first, remove] });
-    yield* votesOn(view, node.id, outage);
+    yield* explainFailureDetection(view, node.id, outage);
     if (isHeld(node) && node.spec.availability !== "drain") yield heldFinding(context, node);
     return;
   } else if (status.state === "unknown") {
@@ -134,7 +137,7 @@ function* liveness(
     const advice = [`Check the network between it and the managers, in both directions. ${doctor}`];
     yield problem("node-suspected", text, { details, advice });
   }
-  yield* restart(view, node);
+  yield* explainRestart(view, node);
   if (status.state === "disconnected") return;
   if (suspicion?.outcome === "open" || suspicion?.outcome === "failed") {
     const { startedAtMs: atMs } = suspicion;
@@ -146,15 +149,15 @@ function* liveness(
           ]
         : [];
     yield problem("node-suspected", text, { atMs, details, advice: [doctor, firewall] });
-    yield* votesOn(view, node.id, { atMs, ...accusersOf(suspicion) });
-  } else yield* votesOn(view, node.id, outage);
+    yield* explainFailureDetection(view, node.id, { atMs, ...accusersOf(suspicion) });
+  } else yield* explainFailureDetection(view, node.id, outage);
   if (outage !== undefined) {
     const text = `It was last down because ${downText(outage.message)}.`;
     yield info("node-was-down", text, { atMs: outage.atMs });
   }
 }
 
-function* restart(view: View, { id, spec, status }: Node): Generator<Finding> {
+function* explainRestart(view: View, { id, spec, status }: Node): Generator<Finding> {
   const { restartGraceMs = 0 } = withSwarmSettings(LIVENESS_DEFAULTS, view);
   const wait = `keeps its tasks for ${durationText(restartGraceMs)}`;
   if (status.state === "disconnected") {

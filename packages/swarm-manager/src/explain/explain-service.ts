@@ -7,17 +7,17 @@ import { hostPortsOf } from "../planner/task-predicates.ts";
 import { isBetweenRuns, isScheduledJob } from "../rules/schedules/runs.ts";
 import { pluralize, namedTask } from "../rules/format.ts";
 import { howToScaleUp } from "./advice.ts";
-import { lostArtifacts, readsNodeKeys } from "./artifacts.ts";
-import { closedPorts } from "./conditions.ts";
+import { explainLostArtifacts, explainNodeKeyAccess } from "./artifacts.ts";
+import { explainClosedPorts } from "./conditions.ts";
 import { explainClusters } from "./clusters.ts";
-import { type ExplainContext, info, problem, ranked, type LazyFinding } from "./context.ts";
+import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { FINDINGS_MAX, RELATED_OBJECTS_MAX } from "./limits.ts";
 import { explainOneOffs } from "./one-offs.ts";
 import { createFeasibilityCheck, RejectedNodes } from "./placement.ts";
 import { explainSchedule, scheduleSummary } from "./schedule.ts";
-import { standbysOfServices } from "./standby.ts";
-import { topicsOf } from "./task-findings.ts";
+import { explainServiceStandbys } from "./standby.ts";
+import { lazyTaskFindings } from "./task-findings.ts";
 import { explainUpdate, type UpdateCounts } from "./update.ts";
 
 /** Tasks that share a finding. */
@@ -38,7 +38,7 @@ export async function explainService(
   context: ExplainContext,
   service: Service,
 ): Promise<Explanation> {
-  const findings = ranked([
+  const findings = rankFindings([
     ...(await findingsOfService(context, service)),
     ...explainClusters(context.view, [service.spec]),
   ]);
@@ -60,14 +60,14 @@ export async function findingsOfService(
       service,
       ...view.listBy("service", "label", `${ONE_OFF_LABEL}=${name}`),
     ]),
-    ...lostArtifacts(view, service),
-    ...(await closedPorts(context, service)),
-    ...readsNodeKeys(view, service, scan.nodeIds),
+    ...explainLostArtifacts(view, service),
+    ...(await explainClosedPorts(context, service)),
+    ...explainNodeKeyAccess(view, service, scan.nodeIds),
   ];
   for (const group of scan.groups) findings.push(await explainGroup(view, group));
-  findings.push(...(await standbysOfServices(context, [service])));
+  findings.push(...(await explainServiceStandbys(context, [service])));
   if (mode.type.startsWith("global") && !isBetweenRuns(service))
-    findings.push(...(await nodesWithoutTask(context, service, scan.nodeIds)));
+    findings.push(...(await explainNodesWithoutTask(context, service, scan.nodeIds)));
   if (mode.type === "replicated" && mode.replicas === 0) {
     const advice = [`Start a task: ${howToScaleUp(service.spec)}.`];
     findings.push(info("no-replicas", "It is scaled to 0.", { advice }));
@@ -114,7 +114,7 @@ async function scanTasks(context: ExplainContext, service: Service): Promise<Ser
     if (!isTaskDirty(service, task, node)) updated++;
     else if (task.slot === 0 && node?.spec.availability === "pause") paused++;
     else outdated++;
-    for (const topic of topicsOf(context, task, history)) {
+    for (const topic of lazyTaskFindings(context, task, history)) {
       const group = groups.get(topic.key) ?? { topic, first: [], count: 0 };
       if (group.count++ < RELATED_OBJECTS_MAX) group.first.push(task);
       groups.set(topic.key, group);
@@ -139,25 +139,25 @@ async function explainGroup(view: View, { topic, first, count }: Group): Promise
 }
 
 /** Explains the nodes on which a global service has no task. No task is created for a node that cannot run it, so no pending task shows the reason. */
-export async function nodesWithoutTask(
+export async function explainNodesWithoutTask(
   context: ExplainContext,
   service: Service,
   withTask: ReadonlySet<string>,
 ): Promise<readonly Finding[]> {
   const { id: serviceId, spec } = service;
   const task = { serviceId, service: spec, slot: 0, spec: spec.task, hostPorts: hostPortsOf(spec) };
-  const tryOn = createFeasibilityCheck(context, task, service);
-  const turnedAway = new RejectedNodes();
+  const findObstacles = createFeasibilityCheck(context, task, service);
+  const rejected = new RejectedNodes();
   let count = 0;
   for (const node of context.view.list("node")) {
-    const obstacles = withTask.has(node.id) ? [] : tryOn(node);
+    const obstacles = withTask.has(node.id) ? [] : findObstacles(node);
     if (obstacles.length === 0) continue;
-    turnedAway.add(node.id, obstacles);
+    rejected.add(node.id, obstacles);
     count++;
     await context.pause();
   }
   if (count === 0) return [];
   const text = `It has no task on ${pluralize(count, "node")}.`;
   const finding = withTask.size === 0 ? problem : info;
-  return [finding("node-without-task", text, turnedAway.describe(context))];
+  return [finding("node-without-task", text, rejected.describe(context))];
 }

@@ -1,7 +1,7 @@
 import type { ControlContext } from "../control/method.ts";
 import type { FailingWork, WorkSelection } from "../loop/reconcilers.ts";
 import { pluralize } from "../rules/format.ts";
-import { problem, ranked } from "./context.ts";
+import { problem, rankFindings } from "./context.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 
 /** Adds the errors of the leader's background work. They are not in the state, because writing it may be what fails. */
@@ -13,7 +13,7 @@ export async function withFailingWork<T extends Pick<Explanation, "findings">>(
   const failing = (await askFailingWork?.(selection)) ?? [];
   if (failing.length === 0) return explanation;
   const findings = failing.map(failingWorkFinding);
-  return { ...explanation, findings: ranked([...findings, ...explanation.findings]) };
+  return { ...explanation, findings: rankFindings([...findings, ...explanation.findings]) };
 }
 
 export function failingWorkFinding({ work, message, count, atMs }: FailingWork): Finding {

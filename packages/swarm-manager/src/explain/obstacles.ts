@@ -6,9 +6,9 @@ import type { FilteredTask } from "../planner/node-filters.ts";
 import type { NodeFilter, UsedNode } from "../planner/node-usage.ts";
 import { nodeFor } from "../planner/placement.ts";
 import { networksOf } from "../planner/task-networks.ts";
-import { bytesText, pluralize, cpusText, nodeArgument, quoted } from "../rules/format.ts";
+import { bytesText, pluralize, cpusText, nodeArgument, shellQuote } from "../rules/format.ts";
 import { howToChange } from "./advice.ts";
-import { partOf } from "./conditions.ts";
+import { componentName } from "./conditions.ts";
 
 /** One reason why a node cannot run a task. */
 export interface PlacementObstacle {
@@ -47,9 +47,9 @@ export function obstaclesOf(
         },
       ];
     case "availability":
-      return unavailable(attempt);
+      return availabilityObstacles(attempt);
     case "conditions":
-      return hindered(attempt);
+      return conditionObstacles(attempt);
     case "units": {
       const remedy =
         "add units with its option `--node-generic-resource`, or remove the reservation";
@@ -92,7 +92,7 @@ const NOT_READY = {
   unknown: "no session with a manager",
 } as const;
 
-function unavailable({ view, usage: { node } }: PlacementAttempt): PlacementObstacle[] {
+function availabilityObstacles({ view, usage: { node } }: PlacementAttempt): PlacementObstacle[] {
   const name = nodeArgument(view, node.id);
   const { availability } = node.spec;
   const found: PlacementObstacle[] = [];
@@ -121,21 +121,25 @@ function volumeRemedy(
   return { remedy, externalVolume };
 }
 
-function hindered({ view, task, usage: { node } }: PlacementAttempt): PlacementObstacle[] {
+function conditionObstacles({
+  view,
+  task,
+  usage: { node },
+}: PlacementAttempt): PlacementObstacle[] {
   const networkIds = networksOf(task.spec, view.get("service", task.serviceId));
   const condition = blockingConditionOn(node, task.spec, networkIds);
   if (condition === undefined) return [];
   const remedy = `solve the problem (see \`swarm-node explain node ${nodeArgument(view, node.id)}\`)`;
-  return [{ text: `problem with ${partOf(view, condition)}`, remedy }];
+  return [{ text: `problem with ${componentName(view, condition)}`, remedy }];
 }
 
-type Show = (amount: number, round?: (value: number) => number) => string;
+type AmountFormatter = (amount: number, round?: (value: number) => number) => string;
 
 function shortages({ task, usage }: PlacementAttempt): PlacementObstacle[] {
   const { reservations } = task.spec;
   const total = usage.node.description?.resources ?? NO_RESOURCES;
   const found: PlacementObstacle[] = [];
-  const check = (wanted: number, all: number, used: number, show: Show) => {
+  const check = (wanted: number, all: number, used: number, show: AmountFormatter) => {
     const free = Math.max(0, all - used);
     if (used + wanted <= all) return;
     const release = wanted <= all ? `free ${show(used + wanted - all, Math.ceil)}` : "";
@@ -147,7 +151,7 @@ function shortages({ task, usage }: PlacementAttempt): PlacementObstacle[] {
     });
   };
   check(reservations.nanoCpus, total.nanoCpus, usage.nanoCpus, cpusText);
-  const memoryText: Show = (bytes, round) => `${bytesText(bytes, round)} of memory`;
+  const memoryText: AmountFormatter = (bytes, round) => `${bytesText(bytes, round)} of memory`;
   check(reservations.memoryBytes, total.memoryBytes, usage.memoryBytes, memoryText);
   for (const { kind, count } of reservations.generic ?? []) {
     const all = unitsOf(usage.node, kind);
@@ -166,14 +170,14 @@ function unmetConstraint(
   const { key = "", operator, value = "" } = parseConstraint(constraint) ?? {};
   const label = /^node\.labels\.(.+)/i.exec(key)?.[1];
   if (label === undefined) {
-    const command = `update --constraint-rm ${quoted(constraint)} ${service.name}`;
+    const command = `update --constraint-rm ${shellQuote(constraint)} ${service.name}`;
     const how = howToChange(service, command, "change `deploy.placement.constraints`");
     return { text, remedy: `remove the constraint (${how})` };
   }
   const change =
     operator === "=="
-      ? `--label-add ${quoted(`${label}=${value}`)}`
-      : `--label-rm ${quoted(label)}`;
+      ? `--label-add ${shellQuote(`${label}=${value}`)}`
+      : `--label-rm ${shellQuote(label)}`;
   const command = `swarm-node node update ${change} ${nodeArgument(view, usage.node.id)}`;
   return { text, remedy: `change its labels (\`${command}\`)` };
 }

@@ -67,7 +67,7 @@ export function downText(message: string): string {
 }
 
 /** Explains how a node's failure was detected: when its session was lost, and which nodes suspected it in gossip. Empty if neither was recorded. */
-export function votesOn(
+export function explainFailureDetection(
   view: View,
   nodeId: string,
   outage: Omit<NodeOutage, "message"> | undefined,

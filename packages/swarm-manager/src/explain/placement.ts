@@ -9,7 +9,7 @@ import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { OBSTACLES_MAX } from "./limits.ts";
 import { type PlacementObstacle, obstaclesOf } from "./obstacles.ts";
-import { waitsForVolume } from "./volumes.ts";
+import { explainVolumeWait } from "./volumes.ts";
 
 /** Returns a function that tries the scheduler's filters on a node. Its result is empty if the task fits there. */
 export function createFeasibilityCheck(
@@ -17,8 +17,8 @@ export function createFeasibilityCheck(
   task: FilteredTask,
   service: Service | undefined,
 ): (node: Node) => readonly PlacementObstacle[] {
-  const book = new AddressAllocator(view, nowMs);
-  const filters = createNodeFilters(task, service, book);
+  const allocator = new AddressAllocator(view, nowMs);
+  const filters = createNodeFilters(task, service, allocator);
   const networkIds = networksOf(task.spec, service);
   const named = service?.spec ?? { name: task.serviceId, labels: {} };
   return (node) => {
@@ -29,7 +29,7 @@ export function createFeasibilityCheck(
       if (!isDown || isLive(other)) countTask(usage, other, 1);
     let unmet: readonly NodeFilter[] = filters.unmet(usage);
     // As in the scheduler, a network counts as full after an attempt to get an address has failed.
-    if (unmet.length === 0 && book.take(task.serviceId, node, networkIds) === undefined)
+    if (unmet.length === 0 && allocator.take(task.serviceId, node, networkIds) === undefined)
       unmet = filters.unmet(usage);
     return unmet.flatMap((filter) => obstaclesOf(filter, { view, task, service: named, usage }));
   };
@@ -92,21 +92,21 @@ function distanceOf({ obstacles }: Candidate): number {
 /** Why a task has no node. It is computed from the current state, with the filters of the scheduler. */
 export async function explainPending(context: ExplainContext, task: Task): Promise<Finding> {
   const { view } = context;
-  const tryOn = createFeasibilityCheck(context, task, view.get("service", task.serviceId));
-  const waiting = waitsForVolume(context, task, tryOn);
+  const findObstacles = createFeasibilityCheck(context, task, view.get("service", task.serviceId));
+  const waiting = explainVolumeWait(context, task, findObstacles);
   if (waiting !== undefined) return waiting;
   const own = view.get("node", task.nodeId);
-  const turnedAway = new RejectedNodes();
+  const rejected = new RejectedNodes();
   for (const node of own === undefined ? view.list("node") : [own]) {
-    const obstacles = tryOn(node);
+    const obstacles = findObstacles(node);
     if (obstacles.length === 0)
       return info("waits-for-scheduler", "It fits on a node, and is about to be assigned.");
-    turnedAway.add(node.id, obstacles);
+    rejected.add(node.id, obstacles);
     await context.pause();
   }
   const text = own === undefined ? "No node can run it." : "Its node cannot run it.";
   return problem("no-suitable-node", text, {
-    ...turnedAway.describe(context),
+    ...rejected.describe(context),
     atMs: task.createdAtMs,
   });
 }

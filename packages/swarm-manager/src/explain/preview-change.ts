@@ -17,9 +17,9 @@ import { requireObject } from "../require.ts";
 import { isBetweenRuns } from "../rules/schedules/runs.ts";
 import { validateTimes } from "../rules/schedules/occurrences.ts";
 import { pluralize, durationText, namedNode, namedTask, serviceOf } from "../rules/format.ts";
-import { clustersOfNode } from "./clusters.ts";
+import { explainClustersOnNode } from "./clusters.ts";
 import type { ExplainContext } from "./context.ts";
-import { nodesWithoutTask } from "./explain-service.ts";
+import { explainNodesWithoutTask } from "./explain-service.ts";
 import type {
   ChangePreview,
   Finding,
@@ -29,10 +29,10 @@ import type {
 } from "./explanation.ts";
 import { FINDINGS_MAX, PREVIEWED_TASKS_MAX } from "./limits.ts";
 import { explainPending } from "./placement.ts";
-import { pointsOfNode } from "./recovery-points.ts";
+import { explainNodePoints } from "./recovery-points.ts";
 import { Simulation, type SimulationOptions } from "./simulation.ts";
-import { standbysOfNode } from "./standby.ts";
-import { wouldLeaveData } from "./volumes.ts";
+import { explainNodeStandbys } from "./standby.ts";
+import { explainDataLeftBehind } from "./volumes.ts";
 
 type PreviewOptions = SimulationOptions &
   Pick<ControlContext, "membership" | "nextTime"> & {
@@ -59,10 +59,10 @@ export async function previewChange(
   const view = fork.view();
   const isDrain = change.type === "update-node" && change.spec.availability === "drain";
   const standbys = isDrain
-    ? standbysOfNode({ view, nowMs: time.nowMs, pause }, change.nodeId).map(({ text }) => text)
+    ? explainNodeStandbys({ view, nowMs: time.nowMs, pause }, change.nodeId).map(({ text }) => text)
     : [];
   const drained = isDrain ? view.get("node", change.nodeId) : undefined;
-  const clusters = isDrain ? clustersOfNode(view, change.nodeId) : [];
+  const clusters = isDrain ? explainClustersOnNode(view, change.nodeId) : [];
   const simulation = new Simulation(options);
   await simulation.prepare();
   const startMs = time.nowMs;
@@ -91,7 +91,7 @@ export async function previewChange(
   const context = { view, nowMs: time.nowMs, pause };
   const outcome = await compare(context, before);
   const list = (found: Task[], reasonOf: (task: Task) => string): Promise<PreviewedTasks> =>
-    listed(context, found, (task) => ({
+    toPreviewedTasks(context, found, (task) => ({
       taskId: before.get(task.id)?.id ?? "",
       reason: reasonOf(task),
     }));
@@ -105,7 +105,7 @@ export async function previewChange(
         ...finding,
         severity: "problem",
       })),
-      ...(await wouldLeaveData(context, outcome.started)),
+      ...(await explainDataLeftBehind(context, outcome.started)),
       ...(isComplete ? await explainNoTask(context, view.get("service", serviceId)) : []),
       ...(await explainUnschedulable(context, outcome.pending)),
     ].slice(0, FINDINGS_MAX),
@@ -125,7 +125,7 @@ export async function previewChange(
  * `machine rm` of earlier releases, which plans again after its drain, but does not wait for points.
  */
 function pointsAtStake(view: View, before: Node | undefined) {
-  const findings = before ? pointsOfNode(view, requireObject(view, "node", before.id)) : [];
+  const findings = before ? explainNodePoints(view, requireObject(view, "node", before.id)) : [];
   const isProblem = ({ cause }: Finding): boolean =>
     cause === "points-stay" || (cause === "points-moving" && before?.spec.availability === "drain");
   const notes = findings.filter((each) => !isProblem(each)).map(({ text }) => text);
@@ -175,7 +175,7 @@ async function compare(
   return outcome;
 }
 
-async function listed(
+async function toPreviewedTasks(
   { view, pause }: ExplainContext,
   tasks: readonly Task[],
   more: (task: Task) => Pick<PreviewedTask, "taskId" | "reason">,
@@ -233,7 +233,7 @@ export async function explainNoTask(
     if (isLive(task) || isResult(service, task)) return [];
     await context.pause();
   }
-  const findings = await nodesWithoutTask(context, service, new Set());
+  const findings = await explainNodesWithoutTask(context, service, new Set());
   const text = `${service.spec.name} would run on no node.`;
   return findings.map((finding) => ({ ...finding, text }));
 }

@@ -12,18 +12,18 @@ import { volumeOfAside } from "../rules/set-aside-volumes.ts";
 import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { SUITABLE_NODE, usableCopyOf } from "../rules/standby.ts";
 import { untrackedStoresOf, pointStoresOf } from "../rules/copy-stores.ts";
-import { bytesText, firstFew, namedNode } from "../rules/format.ts";
+import { bytesText, abbreviateList, namedNode } from "../rules/format.ts";
 import { info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
 
 /** Findings about the recovery points of these volumes that have to move. */
-export function pointsOfVolumes(view: View, volumes: Iterable<Volume>): Finding[] {
+export function explainVolumePoints(view: View, volumes: Iterable<Volume>): Finding[] {
   return findingsOf(view, storesOf(view, [...volumes]));
 }
 
 /** Findings about the recovery points that have to leave the node. For a drained node, also about set-aside data and untracked copies, which are never moved. */
-export function pointsOfNode(view: View, node: Node): Finding[] {
+export function explainNodePoints(view: View, node: Node): Finding[] {
   const volumes = [...view.listBy("volume", "state", "standby")];
   const stores = storesOf(view, volumes).filter((each) => each.node.id === node.id);
   const findings = findingsOf(view, stores);
@@ -105,5 +105,5 @@ function dataThatStay(view: View, { id, description }: Node): Finding[] {
 }
 
 function namesOf(volumes: readonly { readonly name: string }[]): string {
-  return firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => name);
+  return abbreviateList(volumes, NAMED_VOLUMES_MAX, ({ name }) => name);
 }

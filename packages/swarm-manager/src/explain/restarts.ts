@@ -9,7 +9,7 @@ import type { Finding } from "./explanation.ts";
 import { OUTPUT_BEFORE_FAILURE_MS, RECENT_RESTART_MS } from "./limits.ts";
 
 /** Explains the restarts that led to a live task. `history` has the tasks of its replica, oldest first. */
-export function restartTopics(
+export function restartFindings(
   context: ExplainContext,
   task: Task,
   history: readonly Task[],
@@ -25,16 +25,22 @@ export function restartTopics(
   if (before.jobIteration !== task.jobIteration || before.specVersion !== task.specVersion)
     return [];
   if (isAtFault(before))
-    return topic(`restarted/${before.status.error}`, () => restarted(context, before, history));
+    return topic(`restarted/${before.status.error}`, () =>
+      explainRestarted(context, before, history),
+    );
   if (!wasInterrupted(before) || task.movedFrom !== undefined) return [];
-  return topic(`interrupted/${before.nodeId}`, () => interrupted(context, before, history));
+  return topic(`interrupted/${before.nodeId}`, () => explainInterrupted(context, before, history));
 }
 
 function isRecent({ nowMs }: ExplainContext, { status }: Task): boolean {
   return nowMs - status.appliedAtMs < RECENT_RESTART_MS;
 }
 
-function restarted(context: ExplainContext, before: Task, history: readonly Task[]): Finding {
+function explainRestarted(
+  context: ExplainContext,
+  before: Task,
+  history: readonly Task[],
+): Finding {
   const { view } = context;
   const { state, appliedAtMs: atMs } = before.status;
   const node = namedNode(view, before.nodeId);
@@ -60,7 +66,11 @@ function withoutHistory({ nowMs }: ExplainContext, { createdAtMs: atMs }: Task):
   return (nowMs - atMs < RECENT_RESTART_MS ? problem : info)("restarted", text, { atMs });
 }
 
-function interrupted(context: ExplainContext, before: Task, history: readonly Task[]): Finding {
+function explainInterrupted(
+  context: ExplainContext,
+  before: Task,
+  history: readonly Task[],
+): Finding {
   const node = namedNode(context.view, before.nodeId);
   const text = `The task before it was interrupted on ${node.name}: ${errorText(before)}`;
   const parts = {
@@ -87,14 +97,14 @@ export function withFirstFailure(
   const { taskId, nodeId, error, atMs } = loop.first;
   const which = `task ${taskId} on ${namedNode(view, nodeId).name}, ${durationText(nowMs - atMs)} ago`;
   const detail = `the first failure of ${loop.count} in a row was ${which}: ${error || "exit code 0"}`;
-  const read = `Read the output of the first failure: \`swarm-node service logs ${outputOf(view, service.name, loop)}\`.`;
+  const read = `Read the output of the first failure: \`swarm-node service logs ${firstFailureLogArguments(view, service.name, loop)}\`.`;
   const hasOutput = view.get("task", taskId)?.status.state !== "rejected";
   const advice = hasOutput ? [...finding.advice, read] : finding.advice;
   return { ...finding, details: [...finding.details, detail], advice };
 }
 
 /** The `logs` arguments that show the first failure of a crash loop. If its task was deleted, they select by time. */
-function outputOf(view: View, service: string, { first }: RestartLoop): string {
+function firstFailureLogArguments(view: View, service: string, { first }: RestartLoop): string {
   if (view.get("task", first.taskId) !== undefined) return first.taskId;
   return `--since ${new Date(first.atMs - OUTPUT_BEFORE_FAILURE_MS).toISOString()} ${service}`;
 }

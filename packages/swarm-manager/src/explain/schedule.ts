@@ -33,7 +33,8 @@ export function explainSchedule(view: View, job: ScheduledJob): Finding[] {
     findings.push(problem("schedule-blocked", text, { advice }));
   }
   const ended = runs.findLast(({ state }) => state !== "running");
-  if (ended !== undefined && ended.state !== "succeeded") findings.push(failed(view, job, ended));
+  if (ended !== undefined && ended.state !== "succeeded")
+    findings.push(explainFailedRun(view, job, ended));
   const last = skipped.at(-1);
   if (last !== undefined && last.afterIteration >= (ended?.iteration ?? 0))
     findings.push(skippedFinding(job, last, last.afterIteration === ended?.iteration));
@@ -46,7 +47,7 @@ function runText(job: ScheduledJob, { iteration, state, startedAtMs, durationMs 
   return `${start}, and ${state.replace("-", " ")} after ${durationText(durationMs)}.`;
 }
 
-function failed(view: View, { spec: { name } }: ScheduledJob, run: JobRun): Finding {
+function explainFailedRun(view: View, { spec: { name } }: ScheduledJob, run: JobRun): Finding {
   const task = view.get("task", run.failedTaskId ?? "");
   return problem("run-failed", `Run ${run.iteration} did not succeed: ${run.message}.`, {
     advice: [

@@ -4,14 +4,14 @@ import { NAMED_VOLUMES_MAX } from "../rules/limits.ts";
 import { standbyOf, standbySettingsOf, type StandbyStatus } from "../rules/standby.ts";
 import { copyText, isNodeLost } from "../rules/volume-advice.ts";
 import { exactTimeText } from "../rules/exact-time.ts";
-import { pluralize, durationText, firstFew, namedNode } from "../rules/format.ts";
+import { pluralize, durationText, abbreviateList, namedNode } from "../rules/format.ts";
 import { type ExplainContext, info, problem } from "./context.ts";
 import type { Finding } from "./explanation.ts";
 import { FINDINGS_MAX } from "./limits.ts";
-import { pointsOfVolumes } from "./recovery-points.ts";
+import { explainVolumePoints } from "./recovery-points.ts";
 
 /** The standby copies of the volumes that these services mount. */
-export async function standbysOfServices(
+export async function explainServiceStandbys(
   context: ExplainContext,
   services: readonly Service[],
 ): Promise<Finding[]> {
@@ -20,8 +20,8 @@ export async function standbysOfServices(
   const volumes = new Set<Volume>();
   const findings: Finding[] = [];
   for (const { id, spec } of services) {
-    const asks = standbySettingsOf(spec) !== undefined;
-    if (!asks && !hasStandbys) continue;
+    const wantsStandby = standbySettingsOf(spec) !== undefined;
+    if (!wantsStandby && !hasStandbys) continue;
     const names = new Set(localSourcesOf(spec.task));
     let runs = false;
     for (const task of view.tasksOfService(id)) {
@@ -31,17 +31,17 @@ export async function standbysOfServices(
     }
     const own = [...names].flatMap((name) => volumeNamed(view, name) ?? []);
     for (const volume of own) volumes.add(volume);
-    if (!asks || !runs || own.some(({ standby }) => standby !== undefined)) continue;
+    if (!wantsStandby || !runs || own.some(({ standby }) => standby !== undefined)) continue;
     const text = `${spec.name} asks for a standby copy, but has no pinned volume.`;
     const advice = ["Mount a named local volume. A global service has no pins."];
     if (own.every(({ nodeId }) => nodeId === ""))
       findings.push(problem("standby", text, { advice }));
   }
-  return [...findings, ...standbyFindings(context, volumes), ...pointsOfVolumes(view, volumes)];
+  return [...findings, ...standbyFindings(context, volumes), ...explainVolumePoints(view, volumes)];
 }
 
 /** The standby copies that the node has, and those of its volumes. */
-export function standbysOfNode(context: ExplainContext, nodeId: string): Finding[] {
+export function explainNodeStandbys(context: ExplainContext, nodeId: string): Finding[] {
   const { view } = context;
   const volumes = (["node", "standby"] as const).flatMap((index) => [
     ...view.listBy("volume", index, nodeId),
@@ -72,7 +72,7 @@ function findingOf(
   { state, settings, copy, points, problem: reason }: StandbyStatus,
 ): Finding {
   const [{ nodeId, standby }] = members;
-  const names = firstFew(members, NAMED_VOLUMES_MAX, ({ name }) => name);
+  const names = abbreviateList(members, NAMED_VOLUMES_MAX, ({ name }) => name);
   const subject = members.length === 1 ? `Volume ${names} has` : `The volumes ${names} have`;
   // If the volume's node is lost, the finding for that node reports the problem and suggests the failover.
   const isStranded = isNodeLost(view, nodeId);

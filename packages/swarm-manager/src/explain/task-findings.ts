@@ -24,18 +24,18 @@ import {
 } from "../rules/format.ts";
 import { howToChange, howToRunAgain } from "./advice.ts";
 import { impairedFinding } from "./conditions.ts";
-import { type ExplainContext, info, problem, ranked, type LazyFinding } from "./context.ts";
+import { type ExplainContext, info, problem, rankFindings, type LazyFinding } from "./context.ts";
 import { leftByRollback, repeatedByDeployment } from "./deployed-jobs.ts";
 import { missingDiskFinding } from "./missing-disk.ts";
 import type { Explanation, Finding } from "./explanation.ts";
 import { USUAL_WRITER_WAIT_MS } from "./limits.ts";
-import { heldFinding, outageAt, outageDetails, votesOn } from "./outage.ts";
+import { heldFinding, outageAt, outageDetails, explainFailureDetection } from "./outage.ts";
 import { explainPending } from "./placement.ts";
-import { restartTopics, withFirstFailure } from "./restarts.ts";
-import { volumeTopics } from "./volumes.ts";
+import { restartFindings, withFirstFailure } from "./restarts.ts";
+import { volumeFindings } from "./volumes.ts";
 
 /** Lists the findings for a task. `history` has the tasks of its replica, oldest first. */
-export function topicsOf(
+export function lazyTaskFindings(
   context: ExplainContext,
   task: Task,
   history: readonly Task[],
@@ -52,21 +52,22 @@ export function topicsOf(
     add(`${state}/${task.status.error}`, () => ({
       ...withFirstFailure(
         context,
-        ended(view, task, history),
+        explainEnded(view, task, history),
         task,
         restartLoopAfter(view, task, task.status.appliedAtMs),
       ),
       ...(rolledBack && { severity: rolledBack.severity }),
     }));
-  else if (!isLive(task)) add(`stopped/${task.stopCause}`, () => stopped(view, task, history));
+  else if (!isLive(task))
+    add(`stopped/${task.stopCause}`, () => explainStopped(view, task, history));
   else if (node !== undefined && isHeld(node))
     add(`held/${node.id}`, () => heldFinding(context, node));
   else if (isUnassigned(task))
     add(`pending/${task.specVersion}/${task.nodeId}`, () => explainPending(context, task));
   else if (state !== "running") {
-    const finding = notStarted(context, task, history);
+    const finding = explainNotStarted(context, task, history);
     add(`${finding.cause}/${finding.severity}`, () => finding);
-  } else if (isPaused(task.status)) add(`paused/${task.id}`, () => paused(view, task));
+  } else if (isPaused(task.status)) add(`paused/${task.id}`, () => explainPaused(view, task));
   else {
     const condition = impairmentOf(view, task);
     if (condition !== undefined)
@@ -75,14 +76,15 @@ export function topicsOf(
   if (isFinal)
     add(
       "not-restarted",
-      () => repeatedByDeployment(view, task) ?? rolledBack ?? notRestarted(task),
+      () => repeatedByDeployment(view, task) ?? rolledBack ?? explainNotRestarted(task),
     );
-  if (isLive(task)) topics.push(...restartTopics(context, task, history));
+  if (isLive(task)) topics.push(...restartFindings(context, task, history));
   const { localRestarts } = task.status;
   if (localRestarts !== undefined)
     add(`restarted-by-node/${task.id}`, () => restartedByNode(view, task, localRestarts));
   const addVotes = (nodeId: string, outage: NodeOutage | undefined): void => {
-    for (const votes of votesOn(view, nodeId, outage)) add(`votes/${nodeId}`, () => votes);
+    for (const votes of explainFailureDetection(view, nodeId, outage))
+      add(`votes/${nodeId}`, () => votes);
   };
   if (!isLive(task)) addVotes(task.nodeId, stoppingOutage(view, task, history));
   const { movedFrom } = task;
@@ -98,7 +100,7 @@ export function topicsOf(
       }),
     );
   }
-  return [...topics, ...volumeTopics(view, task, history)];
+  return [...topics, ...volumeFindings(view, task, history)];
 }
 
 function isGivenUp(view: View, task: Task, history: readonly Task[]): boolean {
@@ -109,7 +111,7 @@ function isGivenUp(view: View, task: Task, history: readonly Task[]): boolean {
   return !isResult(service, task) && isFinished(task, history);
 }
 
-function notStarted(
+function explainNotStarted(
   { view, nowMs }: ExplainContext,
   task: Task,
   history: readonly Task[],
@@ -177,7 +179,7 @@ function notStarted(
   return (error === "" ? info : problem)("starting", text, { ...parts, details });
 }
 
-function paused(view: View, task: Task): Finding {
+function explainPaused(view: View, task: Task): Finding {
   const { nodeId, status } = task;
   const node = namedNode(view, nodeId);
   const container = status.container?.containerId.slice(0, 12) ?? "CONTAINER";
@@ -192,7 +194,7 @@ function paused(view: View, task: Task): Finding {
   });
 }
 
-function ended(view: View, task: Task, history: readonly Task[]): Finding {
+function explainEnded(view: View, task: Task, history: readonly Task[]): Finding {
   const { state, appliedAtMs: atMs } = task.status;
   const node = namedNode(view, task.nodeId);
   const { details, related } = replacementOf(view, task, history);
@@ -217,7 +219,7 @@ function stoppingOutage(view: View, task: Task, history: readonly Task[]): NodeO
   return outageAt(view, task.nodeId, stopTimeOf(task, history));
 }
 
-function stopped(view: View, task: Task, history: readonly Task[]): Finding {
+function explainStopped(view: View, task: Task, history: readonly Task[]): Finding {
   const { stopCause, nodeId } = task;
   const verb = hasEnded(task) || stopCause === "node-down" ? "was stopped" : "is being stopped";
   if (task.desiredState === "remove") {
@@ -258,7 +260,7 @@ function replacementOf(
   return { details: [`task ${next.id}${where} replaced it`], related: [namedTask(view, next)] };
 }
 
-function notRestarted(task: Task): Finding {
+function explainNotRestarted(task: Task): Finding {
   const { condition, maxAttempts, windowMs } = task.spec.restart;
   const update = (option: string, edit: string): string =>
     howToChange(task.service, `update ${option} ${task.service.name}`, edit);
@@ -299,11 +301,12 @@ export async function explainTask(context: ExplainContext, task: Task): Promise<
   const { view } = context;
   const history = [...view.tasksOfReplica(task)].sort(byAge);
   const findings: Finding[] = [];
-  for (const topic of topicsOf(context, task, history)) findings.push(await topic.explain());
+  for (const topic of lazyTaskFindings(context, task, history))
+    findings.push(await topic.explain());
   const where = task.nodeId === "" ? "" : ` on ${namedNode(view, task.nodeId).name}`;
   return {
     ...namedTask(view, task),
     summary: `State ${task.status.state}${where}, desired state ${task.desiredState}.`,
-    findings: ranked(findings),
+    findings: rankFindings(findings),
   };
 }

@@ -40,8 +40,8 @@ export function explainUpdate(
       details.push(`it cannot be rolled back: ${previous.obstacle}`);
     else if (!isRollback) advice.push(`Go back: \`swarm-node service rollback ${spec.name}\`.`);
     const text = `The ${what} is paused, because a new task failed.`;
-    const ways = stackAdvice(view, service) ?? advice;
-    return [problem("update-paused", text, { ...parts, details, advice: ways })];
+    const nextActions = stackAdvice(view, service) ?? advice;
+    return [problem("update-paused", text, { ...parts, details, advice: nextActions })];
   }
   if (isRollback && failure !== undefined) {
     const text = "The last update was rolled back, because a new task failed.";
@@ -64,8 +64,8 @@ function stackAdvice(view: View, { spec }: Service): string[] | undefined {
   const stack = findStack(view, spec.labels[STACK_LABEL] ?? "");
   if (stack?.deployment.state !== "failed") return undefined;
   const back = `Go back: \`swarm-node stack rollback ${stack.name}\`.`;
-  const mend = "Correct the project, and run `swarm-node deploy` again.";
-  return lastGoodOf(stack.history) === undefined ? [mend] : [mend, back];
+  const fix = "Correct the project, and run `swarm-node deploy` again.";
+  return lastGoodOf(stack.history) === undefined ? [fix] : [fix, back];
 }
 
 function progressOf({ updated, outdated, paused }: UpdateCounts): string[] {

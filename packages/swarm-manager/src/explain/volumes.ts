@@ -8,7 +8,12 @@ import { blockedReasonOf, placeText } from "../planner/volumes/filters.ts";
 import { pinnedVolumesOf, ranAtMs, VolumePins, wantsPins } from "../planner/volumes/pins.ts";
 import { leftCopiesOf } from "../planner/volumes/released.ts";
 import { isPinUnconfirmed, copyScanLines } from "../rules/newer-copies.ts";
-import { failoverAdvice, howToColocate, placeOf, recoveryOptions } from "../rules/volume-advice.ts";
+import {
+  failoverAdvice,
+  howToColocate,
+  nodeStateText,
+  recoveryOptions,
+} from "../rules/volume-advice.ts";
 import { namedNode, namedTask, nodeArgument, nodeNames, sizeText } from "../rules/format.ts";
 import { howToChange, howToRunAgain, isOfStack } from "./advice.ts";
 import { type ExplainContext, info, problem, type LazyFinding } from "./context.ts";
@@ -19,14 +24,14 @@ import type { PlacementObstacle } from "./obstacles.ts";
 const UNPIN_ADVICE = `If the service can do without these files, deploy it with \`${PIN_VOLUMES_LABEL}: "false"\` in \`deploy.labels\`.`;
 
 /** Why a pending task cannot run on the node of its volumes. `undefined` if it can, or has no such volume. */
-export function waitsForVolume(
+export function explainVolumeWait(
   { view, nowMs }: ExplainContext,
   task: Task,
-  tryOn: (node: Node) => readonly PlacementObstacle[],
+  findObstacles: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const volumes = pinnedVolumesOf(view, task);
   for (const { name, move } of volumes)
-    if (move !== undefined && move.isEarly !== true) return moving(view, name, move);
+    if (move !== undefined && move.isEarly !== true) return explainMove(view, name, move);
   for (const volume of volumes) {
     const blockedReason = blockedReasonOf(volume);
     if (blockedReason === undefined) continue;
@@ -42,14 +47,14 @@ export function waitsForVolume(
   }
   const [first] = volumes;
   if (first === undefined)
-    return withSeveralCopies(view, task) ?? besideOlderCopy(view, task, tryOn);
+    return explainConflictingCopies(view, task) ?? explainOlderCopy(view, task, findObstacles);
   const node = view.get("node", first.nodeId);
-  const obstacles = node && tryOn(node);
+  const obstacles = node && findObstacles(node);
   if (obstacles?.length === 0) return undefined;
   const related = volumes.map(({ nodeId }) => namedNode(view, nodeId));
   const parts = { atMs: task.createdAtMs, related };
   const places = volumes.map(
-    ({ name, nodeId }) => `${placeText(name)} on ${placeOf(view, nodeId)}`,
+    ({ name, nodeId }) => `${placeText(name)} on ${nodeStateText(view, nodeId)}`,
   );
   const text = `It waits for ${places.join(", and for ")}.`;
   if (node !== undefined && volumes.some(({ nodeId }) => nodeId !== node.id))
@@ -82,17 +87,17 @@ function unconfirmedPinDetails(view: View, volume: Volume): string[] {
 }
 
 /** Explains why the task of a released volume waits: it could run only on nodes with an older copy. */
-function besideOlderCopy(
+function explainOlderCopy(
   view: View,
   task: Task,
-  tryOn: (node: Node) => readonly PlacementObstacle[],
+  findObstacles: (node: Node) => readonly PlacementObstacle[],
 ): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
     const left = leftCopiesOf(pins, name);
     if (left === undefined || left.olderNodeIds.length === 0) continue;
-    if ([...view.list("node")].some((node) => tryOn(node).length === 0)) return undefined;
-    const text = `It waits, because the latest copy of the released volume ${name} is on ${placeOf(view, left.latest.id)}. The copy on ${nodeNames(view, left.olderNodeIds)} is older.`;
+    if ([...view.list("node")].some((node) => findObstacles(node).length === 0)) return undefined;
+    const text = `It waits, because the latest copy of the released volume ${name} is on ${nodeStateText(view, left.latest.id)}. The copy on ${nodeNames(view, left.olderNodeIds)} is older.`;
     const remove = `Delete an older copy, and start empty there: \`swarm-node volume rm ${name} --node NODE\`.`;
     return problem("waits-for-volume", text, {
       atMs: task.createdAtMs,
@@ -102,10 +107,10 @@ function besideOlderCopy(
   return undefined;
 }
 
-function withSeveralCopies(view: View, task: Task): Finding | undefined {
+function explainConflictingCopies(view: View, task: Task): Finding | undefined {
   const pins = new VolumePins(view);
   for (const name of pins.namesOf(task, view.get("service", task.serviceId))) {
-    const nodeIds = conflictingCopies(pins.homeOf(name).copies, task.spec)?.map(
+    const nodeIds = conflictingCopies(pins.locationOf(name).copies, task.spec)?.map(
       ({ node }) => node.id,
     );
     if (nodeIds === undefined) continue;
@@ -118,7 +123,7 @@ function withSeveralCopies(view: View, task: Task): Finding | undefined {
   return undefined;
 }
 
-function moving(view: View, name: string, move: VolumeMove): Finding {
+function explainMove(view: View, name: string, move: VolumeMove): Finding {
   const target = namedNode(view, move.toNodeId);
   const text = `It waits until volume ${name} has arrived on node ${target.name}.`;
   const details = [`${move.phase}; ${sizeText(move.copiedBytes)} copied`];
@@ -132,7 +137,7 @@ function moving(view: View, name: string, move: VolumeMove): Finding {
 }
 
 /** Where the data of a live task are, and whether it stays with them. `history` has the tasks of its replica, oldest first. */
-export function volumeTopics(view: View, task: Task, history: readonly Task[]): LazyFinding[] {
+export function volumeFindings(view: View, task: Task, history: readonly Task[]): LazyFinding[] {
   if (!isLive(task) || !wasAssigned(task)) return [];
   const pinned = pinnedVolumesOf(view, task);
   const paths = pinned.map(({ name }) => name).filter((name) => pathOfPin(name) !== undefined);
@@ -186,7 +191,7 @@ function notPinned(view: View, task: Task, name: string): Finding {
     return info("volume-not-pinned", text, { advice: [pinAdvice(task)] });
   return problem("volume-not-pinned", text, {
     details: [
-      `several nodes have data under this name: ${nodeNames(view, new VolumePins(view).homeOf(name).nodeIds)}`,
+      `several nodes have data under this name: ${nodeNames(view, new VolumePins(view).locationOf(name).nodeIds)}`,
     ],
     advice: [chooseAdvice(name)],
   });
@@ -231,7 +236,7 @@ function leftData(view: View, task: Task, { name, left }: { name: string; left: 
 }
 
 /** The tasks of a preview that would start on another node than their data. */
-export async function wouldLeaveData(
+export async function explainDataLeftBehind(
   { view, pause }: ExplainContext,
   started: readonly Task[],
 ): Promise<readonly Finding[]> {
@@ -259,7 +264,10 @@ export async function wouldLeaveData(
 }
 
 /** The volumes that are pinned to the node. */
-export function volumesOfNode({ view, nowMs }: ExplainContext, node: Node): readonly Finding[] {
+export function explainNodeVolumes(
+  { view, nowMs }: ExplainContext,
+  node: Node,
+): readonly Finding[] {
   const isAway = node.status.state === "down" || node.spec.availability === "drain";
   const findings: Finding[] = [];
   for (const volume of view.listBy("volume", "node", node.id)) {

@@ -107,8 +107,10 @@ const FEATURES = [
 ];
 
 /** The compiler checks that no method of the interfaces above is missing. */
-export const FEATURE_READS: ReadMethods<FeatureReads> = merged(FEATURES.map(({ reads }) => reads));
-export const FEATURE_WRITES: WriteMethods<FeatureWrites> = merged(
+export const FEATURE_READS: ReadMethods<FeatureReads> = mergeTables(
+  FEATURES.map(({ reads }) => reads),
+);
+export const FEATURE_WRITES: WriteMethods<FeatureWrites> = mergeTables(
   FEATURES.map(({ writes }) => writes),
 );
 
@@ -118,10 +120,12 @@ export function createFeatureReconcilers(context: AlertContext): LeaderReconcile
 }
 
 /** Turns the union `A | B` into `A & B`. */
-type All<T> = (T extends object ? (part: T) => void : never) extends (all: infer A) => void
+type UnionToIntersection<T> = (T extends object ? (part: T) => void : never) extends (
+  all: infer A,
+) => void
   ? A
   : never;
 
-function merged<T>(tables: readonly T[]): All<T> {
-  return Object.assign({}, ...tables) as All<T>;
+function mergeTables<T>(tables: readonly T[]): UnionToIntersection<T> {
+  return Object.assign({}, ...tables) as UnionToIntersection<T>;
 }

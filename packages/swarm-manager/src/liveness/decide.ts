@@ -163,8 +163,9 @@ function decideDeadInGossip(
     facts.sessionOpenedAtMs === undefined && facts.gossipSinceMs === facts.leadingSinceMs;
   if (inherited) return downAt(facts.leadingSinceMs + options.sessionLossGraceMs, nowMs, message);
   // Gossip takes longer than the default grace period to declare a node dead, so wait only for the part of the configured period that exceeds the default.
-  const restMs = facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
-  return downAt(facts.gossipSinceMs + restMs, nowMs, message);
+  const extraGraceMs =
+    facts.gossip === "left" ? 0 : options.sessionLossGraceMs - DEFAULT_NODE_DOWN_MS;
+  return downAt(facts.gossipSinceMs + extraGraceMs, nowMs, message);
 }
 
 function downAt(atMs: number, nowMs: number, message: string): LivenessDecision {

@@ -21,7 +21,7 @@ import { NodeRecord } from "./node-record.ts";
 import { accusersOf, currentSuspicion } from "./outage.ts";
 import {
   resolveLivenessOptions,
-  slowedDown,
+  scaleTimeouts,
   withSwarmSettings,
   type LivenessOptions,
 } from "./options.ts";
@@ -66,7 +66,7 @@ function isManager(node: Node | undefined): boolean {
   return node !== undefined && (node.manager !== undefined || node.spec.role === "manager");
 }
 
-type Down = Extract<LivenessDecision, { type: "down" }>;
+type DownDecision = Extract<LivenessDecision, { type: "down" }>;
 
 class Monitor implements NodeMonitor {
   readonly #store: SwarmStore;
@@ -76,7 +76,7 @@ class Monitor implements NodeMonitor {
   readonly #leaderHealth: LeaderHealth;
   readonly #rateLimiter: ReplacementRateLimiter;
   readonly #records = new Map<string, NodeRecord>();
-  readonly #holders: SessionOwners;
+  readonly #sessionOwners: SessionOwners;
   readonly #reconnection: ReconnectStormDetector;
   readonly #writes: WriteQueue;
   /** Nodes that wait for their check, because there were too many for one event-loop iteration. */
@@ -104,7 +104,7 @@ class Monitor implements NodeMonitor {
     });
     const records = this.#records;
     const onChanged = (nodeIds: readonly string[]): void => void this.#checkInSlices(nodeIds);
-    this.#holders = new SessionOwners({ clock, gossip, records, isInContact, onChanged });
+    this.#sessionOwners = new SessionOwners({ clock, gossip, records, isInContact, onChanged });
     this.#reconnection = new ReconnectStormDetector(clock, records, onChanged);
     const isLeading = (): boolean => this.#unsubscribe !== undefined;
     const write = this.#markAll.bind(this);
@@ -130,7 +130,7 @@ class Monitor implements NodeMonitor {
     for (const record of this.#records.values()) record.cancelTimer();
     this.#rateLimiter.stop();
     this.#records.clear();
-    this.#holders.stop();
+    this.#sessionOwners.stop();
     this.#reconnection.stop();
     this.#uncheckedIds.clear();
   }
@@ -143,7 +143,7 @@ class Monitor implements NodeMonitor {
 
   sessionClosed({ nodeId, sessionId, reason, silentMs = Infinity }: SessionClosed): void {
     this.#requireLeading();
-    this.#holders.ended(sessionId);
+    this.#sessionOwners.ended(sessionId);
     if (this.#store.view().get("node", nodeId) === undefined) return;
     const nowMs = this.#clock.now();
     this.#recordOf(nodeId).closed(sessionId, reason, nowMs, nowMs - silentMs);
@@ -154,8 +154,8 @@ class Monitor implements NodeMonitor {
   sessionsAnnounced({ managerId, sessions }: SessionsAnnounced): void {
     this.#requireLeading();
     this.#requireManager(managerId);
-    this.#holders.add(managerId);
-    this.#holders.closeAll(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
+    this.#sessionOwners.add(managerId);
+    this.#sessionOwners.closeAll(managerId, new Set(sessions.map(({ sessionId }) => sessionId)));
     const opened = sessions.filter((session) => this.#open(managerId, session));
     void this.#checkInSlices(opened.map(({ nodeId }) => nodeId));
   }
@@ -163,7 +163,7 @@ class Monitor implements NodeMonitor {
   sessionsLate({ managerId, sessions }: LateSessions): void {
     this.#requireLeading();
     this.#requireManager(managerId);
-    this.#holders.heard(managerId);
+    this.#sessionOwners.heard(managerId);
     for (const { nodeId, sessionId, silentMs } of sessions) {
       this.#records.get(nodeId)?.late(sessionId, silentMs, this.#clock.now());
       // In a large swarm, the verdict of gossip may take longer than the silence.
@@ -176,7 +176,7 @@ class Monitor implements NodeMonitor {
   /** Records an open session. Returns whether the node exists. */
   #open(managerId: string, { nodeId, sessionId }: SessionsAnnounced["sessions"][number]): boolean {
     if (this.#store.view().get("node", nodeId) === undefined) return false;
-    this.#holders.add(managerId);
+    this.#sessionOwners.add(managerId);
     this.#recordOf(nodeId).opened(sessionId, managerId, this.#clock.now());
     return true;
   }
@@ -196,10 +196,10 @@ class Monitor implements NodeMonitor {
   /**
    * Closes the sessions of managers that were demoted or removed, since they may not be able to report it themselves.
    */
-  #closeAtFormer(managerIds: Iterable<string>): void {
+  #closeFormerManagerSessions(managerIds: Iterable<string>): void {
     const view = this.#store.view();
     for (const managerId of managerIds)
-      if (!isManager(view.get("node", managerId))) this.#holders.remove(managerId);
+      if (!isManager(view.get("node", managerId))) this.#sessionOwners.remove(managerId);
   }
 
   #onGossip(nodeId: string): void {
@@ -207,7 +207,7 @@ class Monitor implements NodeMonitor {
     const node = this.#store.view().get("node", nodeId);
     if (node === undefined) return;
     this.#recordOf(nodeId).heard(state, this.#clock.now());
-    this.#holders.review(nodeId);
+    this.#sessionOwners.review(nodeId);
     this.#check(nodeId);
     // A node is usually down before gossip declares it dead. Add the accusing nodes to its stored outage now.
     if (state === "dead" && node.status.state === "down") this.#writes.add(nodeId);
@@ -215,14 +215,14 @@ class Monitor implements NodeMonitor {
 
   #onEvent({ changes, restored }: ChangeEvent): void {
     if (restored) {
-      this.#closeAtFormer(this.#holders.ids());
+      this.#closeFormerManagerSessions(this.#sessionOwners.ids());
       this.#checkAll();
       return;
     }
     for (const { type, object } of changes) {
       if (object.kind === "cluster" && this.#hasNewSettings()) this.#checkAll();
       if (object.kind !== "node") continue;
-      if (this.#holders.has(object.id)) this.#closeAtFormer([object.id]);
+      if (this.#sessionOwners.has(object.id)) this.#closeFormerManagerSessions([object.id]);
       if (type === "delete") this.#forget(object.id);
       else this.#check(object.id);
     }
@@ -267,13 +267,13 @@ class Monitor implements NodeMonitor {
   }
 
   #factsOf(node: Node): NodeFacts {
-    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, this.#holders);
+    const facts = this.#recordOf(node.id).facts(node, this.#leadingSinceMs, this.#sessionOwners);
     return this.#gossip.isPortClosed === undefined ? { ...facts, heardAtMs: undefined } : facts;
   }
 
   #decide(node: Node, facts: NodeFacts): LivenessDecision {
     const nowMs = this.#clock.now();
-    const times = slowedDown(this.#times, this.#gossip.slowdown?.(node.id) ?? 1);
+    const times = scaleTimeouts(this.#times, this.#gossip.slowdown?.(node.id) ?? 1);
     const verdict = decideNodeLiveness(facts, nowMs, times);
     // Without a goodbye or a closed port, the news that it has left may be stale.
     const hasEnded = facts.bye || facts.heardAtMs === undefined;
@@ -300,7 +300,7 @@ class Monitor implements NodeMonitor {
   }
 
   /** Returns the change of the node's state that is due, and sets the timer for the next one. */
-  #plan(node: Node, facts: NodeFacts): Down | "unknown" | "ready" | undefined {
+  #plan(node: Node, facts: NodeFacts): DownDecision | "unknown" | "ready" | undefined {
     const record = this.#recordOf(node.id);
     record.cancelTimer();
     const verdict = this.#decide(node, facts);
@@ -316,7 +316,8 @@ class Monitor implements NodeMonitor {
   /** Finds out whether the process of a missing node has ended. A manager may have its session with itself, and nothing reports that end. */
   async #probePort(nodeId: string): Promise<void> {
     const record = this.#recordOf(nodeId);
-    if (record.port !== "unknown" || (record.hasSession && !this.#holders.has(nodeId))) return;
+    if (record.port !== "unknown" || (record.hasSession && !this.#sessionOwners.has(nodeId)))
+      return;
     if (this.#gossip.stateOf(nodeId) === "alive") return;
     record.port = "asked";
     const isClosed = (await this.#gossip.isPortClosed?.(nodeId)) === true;
@@ -324,7 +325,7 @@ class Monitor implements NodeMonitor {
     if (this.#records.get(nodeId)?.port !== "asked") return;
     record.port = isClosed ? "closed" : "unknown";
     if (!isClosed) return;
-    this.#holders.review(nodeId);
+    this.#sessionOwners.review(nodeId);
     this.#check(nodeId);
   }
 

@@ -83,15 +83,15 @@ export class NodeRecord {
     if (known || reason === "bye") this.#lostAtMs ??= nowMs;
   }
 
-  /** Closes the sessions of one manager, except those in `still`. Returns their ids. */
-  closedAt(
+  /** Closes the sessions of one manager, except those in `stillOpen`. Returns their ids. */
+  closeManagerSessions(
     managerId: string,
-    still: ReadonlySet<string>,
+    stillOpen: ReadonlySet<string>,
     nowMs: number,
     reportedAtMs: number,
   ): string[] {
     const gone = [...this.#sessions].filter(
-      ([id, at]) => at.managerId === managerId && !still.has(id),
+      ([id, at]) => at.managerId === managerId && !stillOpen.has(id),
     );
     for (const [id, { silentMs }] of gone) this.closed(id, "lost", nowMs, reportedAtMs - silentMs);
     return gone.map(([id]) => id);

@@ -61,7 +61,7 @@ export function withSwarmSettings(options: LivenessOptions, view: View): Livenes
 }
 
 /** Multiplies the default times by `factor`. Longer settings of the swarm stay as they are. */
-export function slowedDown(options: LivenessOptions, factor: number): LivenessOptions {
+export function scaleTimeouts(options: LivenessOptions, factor: number): LivenessOptions {
   if (factor === 1) return options;
   const { sessionLossGraceMs, sessionAbsenceMs } = LIVENESS_DEFAULTS;
   return {

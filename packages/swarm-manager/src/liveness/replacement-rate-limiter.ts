@@ -65,19 +65,19 @@ export class ReplacementRateLimiter {
     let wakeAtMs = nowMs + intervalMs;
     for (const [nodeId, sinceMs] of this.#heldSinceMs) {
       if (this.#releasing.has(nodeId)) continue;
-      const turnAtMs = this.#releasedAtMs + intervalMs;
+      const nextReleaseAtMs = this.#releasedAtMs + intervalMs;
       const dueAtMs = Math.max(
         sinceMs + HOLD_MS,
         // While held nodes return, the others are likely to follow.
         Math.min(this.#returnedAtMs + HOLD_MS, sinceMs + holdMsMax),
-        turnAtMs,
+        nextReleaseAtMs,
         leaderHealth.recoveredAtMs(sinceMs + holdMsMax),
       );
       if (dueAtMs > nowMs || dueIds.length === NODES_PER_TRANSACTION_MAX) {
         wakeAtMs = dueAtMs;
         break;
       }
-      this.#releasedAtMs = Math.max(turnAtMs, nowMs - (burst - 1) * intervalMs);
+      this.#releasedAtMs = Math.max(nextReleaseAtMs, nowMs - (burst - 1) * intervalMs);
       dueIds.push(nodeId);
     }
     this.#cancelTimer = leaderHealth.setTimerAt(wakeAtMs, () => this.#advance());

@@ -18,10 +18,10 @@ export interface FollowRaftOptions {
  * managers.
  */
 export function followRaft(options: FollowRaftOptions): void {
-  options.raft.subscribe((event) => react(options, event));
+  options.raft.subscribe((event) => handleRaftEvent(options, event));
 }
 
-function react(options: FollowRaftOptions, event: RaftPortEvent): void {
+function handleRaftEvent(options: FollowRaftOptions, event: RaftPortEvent): void {
   const { leadership, dispatcher, peers } = options;
   switch (event.type) {
     case "role":

@@ -57,7 +57,7 @@ export function createLeadership(options: LeadershipOptions): Leadership {
       monitor.start();
       planners.start();
       reconcilers = startReconcilers(createReconcilers(), options);
-      completeState(options).catch((error: unknown) => {
+      repairState(options).catch((error: unknown) => {
         logger.warn(
           { error },
           "could not repair the state after an interrupted write; the next leader tries again",
@@ -80,7 +80,7 @@ export function createLeadership(options: LeadershipOptions): Leadership {
  * Repeats writes that a crash may have interrupted: the first objects of a swarm, and the membership of a new manager.
  * Records the address of this manager if it changed.
  */
-async function completeState(options: LeadershipOptions): Promise<void> {
+async function repairState(options: LeadershipOptions): Promise<void> {
   const { store, self, availability = "active", hostname, newCluster, peers, newId } = options;
   if (store.view().count("cluster") === 0) {
     const { nodeId: id, raftId, address } = self;

@@ -26,7 +26,7 @@ export function fetchStateVersions(
 ): Promise<ReadonlyMap<string, number>> {
   const { store, channels, clock, selfId } = options;
   return withDeadline(clock, STATE_VERSION_TIMEOUT_MS, async (signal) => {
-    const ask = async (
+    const fetchVersion = async (
       id: string,
       { raftId, stateVersion = 1 }: ManagerMembership,
     ): Promise<[string, number]> => {
@@ -38,7 +38,7 @@ export function fetchStateVersions(
       }
     };
     const answers = [...store.view().list("node")].flatMap(({ id, manager }) =>
-      manager === undefined ? [] : [ask(id, manager)],
+      manager === undefined ? [] : [fetchVersion(id, manager)],
     );
     return new Map(await Promise.all(answers));
   });
@@ -57,11 +57,11 @@ export function findQuorum(options: PeerQueryOptions): Promise<KnownManager | un
       "abort",
       clock.setTimer(QUORUM_CHECK_TIMEOUT_MS, () => resolve(undefined)),
     );
-    const asked = others.map(async (manager) => {
+    const requests = others.map(async (manager) => {
       const peer = peerClient(channels, manager.raftId);
       if (await peer.confirmQuorum(null, { signal: abort.signal })) resolve(manager);
     });
     // A manager whose call fails is down, or has no quorum either.
-    void Promise.allSettled(asked).then(() => resolve(undefined));
+    void Promise.allSettled(requests).then(() => resolve(undefined));
   }).finally(() => abort.abort());
 }

@@ -86,12 +86,12 @@ export function createServices(
     getFailingWork: (selection: WorkSelection) => leadership.failingWork(selection),
   };
   const server = createServer(MANAGER_CALLS, handlers, ControlError);
-  const gatherSessions = createCallBatcher(clock);
+  const batchSessions = createCallBatcher(clock);
   const dispatcher = createDispatcher({
     ...shared,
     // Sessions that pass the barrier together are also stored together.
     barrier: async () => {
-      await gatherSessions();
+      await batchSessions();
       await barrier();
     },
     managerId: self.nodeId,
@@ -99,7 +99,7 @@ export function createServices(
     managers: () => managerPeers(store),
     stateVersion,
   });
-  const authorityOptions = crypto && { ...shared, crypto, onTheftEnded: dropExposedIssuers };
+  const authorityOptions = crypto && { ...shared, crypto, onCompromiseEnded: dropExposedIssuers };
   const leadership: Leadership = createLeadership({
     ...shared,
     monitor,

@@ -95,16 +95,16 @@ export class Certificates implements CertificateService {
 
   /** Runs the calls on the leader. */
   readonly handlers: Handlers<CertificateCalls> = {
-    issueCertificate: (asked) => this.#issueHere(asked),
+    issueCertificate: (params) => this.#issueHere(params),
     completePromotion: (joiner) => this.#promoteHere(joiner),
     retireMember: ({ nodeId }) => this.#retireHere(nodeId),
   };
 
-  async #issueHere(asked: RequestOf<CertificateCalls["issueCertificate"]>): Promise<Grant> {
+  async #issueHere(params: RequestOf<CertificateCalls["issueCertificate"]>): Promise<Grant> {
     const { store, logger } = this.#options;
-    const { nodeId } = asked.applicant;
+    const { nodeId } = params.applicant;
     try {
-      const certificate = await store.update((tx) => issueCertificate(tx, asked, this.#crypto()));
+      const certificate = await store.update((tx) => issueCertificate(tx, params, this.#crypto()));
       return this.#grant(nodeId, certificate);
     } catch (error) {
       if (isControlError(error) && error.code === "failed-precondition") {

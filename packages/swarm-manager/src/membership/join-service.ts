@@ -64,7 +64,7 @@ export interface JoinServiceOptions {
 
 export function createJoinService(options: JoinServiceOptions): JoinService {
   const { raft, store, peers, versions, channels, newId, newRaftId, crypto, logger } = options;
-  const gather = createCallBatcher(options.clock);
+  const waitForBatch = createCallBatcher(options.clock);
   return {
     leaderElsewhere: () => {
       const { leader, id } = raft.status();
@@ -85,7 +85,7 @@ export function createJoinService(options: JoinServiceOptions): JoinService {
         certificate = issueCertificate(tx, { applicant, request: certificateRequest }, crypto);
       };
       const add = (): Promise<Node> => addNode(store, request, { newId, onCreated });
-      await gather();
+      await waitForBatch();
       const isManager = role === "manager";
       const node = await (isManager ? versions.whileJoining(stateVersion, add) : add());
       const raftId = isManager ? newRaftId() : undefined;

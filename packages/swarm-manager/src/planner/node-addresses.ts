@@ -22,7 +22,7 @@ export function createNodeAddressPlanner(): Planner {
     portionsOf: ["node"],
     plan(view, nowMs, changed) {
       const out = createPlanBuilder(name, nowMs);
-      const book = new AddressAllocator(view, nowMs);
+      const allocator = new AddressAllocator(view, nowMs);
       const ingress = findIngress(view);
       const isSame = ingress?.id === last?.id && ingress?.isUsed === last?.isUsed;
       last = ingress;
@@ -32,7 +32,7 @@ export function createNodeAddressPlanner(): Planner {
         changed === undefined ? view.list("node") : affectedNodes(view, changed, changedIngress);
       for (const node of nodes) {
         const networkIds = networksNeededBy(view, node, ingress);
-        updateAddresses(out, book, { node, networkIds });
+        updateAddresses(out, allocator, { node, networkIds });
       }
       return out.build();
     },
@@ -98,7 +98,7 @@ function networksNeededBy(
 
 function updateAddresses(
   out: PlanBuilder,
-  book: AddressAllocator,
+  allocator: AddressAllocator,
   { node, networkIds }: { readonly node: Node; readonly networkIds: ReadonlySet<string> },
 ): void {
   const before = node.addresses ?? [];
@@ -106,10 +106,10 @@ function updateAddresses(
   const joined: NetworkAddress[] = [];
   for (const id of networkIds) {
     if (isInNetwork(node, id)) continue;
-    const address = book.takeOne(id, node.id);
+    const address = allocator.takeOne(id, node.id);
     if (address !== undefined) joined.push(address);
     else {
-      out.addReason(node.id, book.explain([id]));
+      out.addReason(node.id, allocator.explain([id]));
       out.wakeAt(out.nowMs + NODE_ADDRESS_RETRY_MS, node);
     }
   }

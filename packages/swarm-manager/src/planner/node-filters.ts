@@ -41,15 +41,15 @@ export type FilteredTask = VolumeUser & Pick<Task, "hostPorts">;
 export function createNodeFilters(
   task: FilteredTask,
   service: Service | undefined,
-  book: AddressAllocator,
-  pins: VolumePins = new VolumePins(book.view),
+  allocator: AddressAllocator,
+  pins: VolumePins = new VolumePins(allocator.view),
 ): NodeFilters {
   const filters = [
     ...volumeFilters(pins, task, service),
     readyFilter,
     conditionFilter(task, service),
     ...resourceFilters(task),
-    ...capabilitiesFor(task, service, book.view).map((need): NodeFilter => ({
+    ...capabilitiesFor(task, service, allocator.view).map((need): NodeFilter => ({
       name: "capability",
       passes: ({ node }) => isCapable(node, need),
       explain: missingPlugin,
@@ -57,7 +57,7 @@ export function createNodeFilters(
     })),
     ...placementFilters(task),
     ...countingFilters(task),
-    ...addressFilters(task, service, book),
+    ...addressFilters(task, service, allocator),
   ];
   return {
     passes: (usage) => filters.every((filter) => filter.passes(usage)),
@@ -180,15 +180,15 @@ function countingFilters(task: FilteredTask): NodeFilter[] {
 function addressFilters(
   { spec }: FilteredTask,
   service: Service | undefined,
-  book: AddressAllocator,
+  allocator: AddressAllocator,
 ): NodeFilter[] {
   const networkIds = networksOf(spec, service);
   if (networkIds.length === 0) return [];
   return [
     {
       name: "addresses",
-      passes: ({ node }) => !hasOverlay(node) || book.hasFreeAddresses(node, networkIds),
-      explain: () => book.explain(networkIds),
+      passes: ({ node }) => !hasOverlay(node) || allocator.hasFreeAddresses(node, networkIds),
+      explain: () => allocator.explain(networkIds),
       reason: "no-free-address",
     },
   ];

@@ -7,7 +7,7 @@ import type { PlanBuilder, ServiceContext } from "./plan-builder.ts";
 import { describeReplica, type Replica } from "./replicas.ts";
 import { restartLoopAfter } from "./restart-loop.ts";
 import { hasDoneSetUp, isFinished, restartsAfter } from "./restart-policy.ts";
-import { mayStay } from "./returned-tasks.ts";
+import { mayStayOnReturn } from "./returned-tasks.ts";
 import { predecessorOf, preparesFirst } from "./successors.ts";
 import {
   causeToLeave,
@@ -112,7 +112,7 @@ export function shutDown(
     desiredState: "shutdown",
     startAfterMs: undefined,
     stopCause,
-    ...(stopCause === "node-down" && mayStay(view, task) && { mayStay: true }),
+    ...(stopCause === "node-down" && mayStayOnReturn(view, task) && { mayStay: true }),
   };
   out.update(replicaKey(task), stopped);
 }
@@ -121,7 +121,7 @@ export function shutDown(
  * Stops and deletes the task. Each task is a group of its own, since all tasks of a replica may be too much for one
  * transaction.
  */
-export function remove(out: PlanBuilder, task: Task): void {
+export function markForRemoval(out: PlanBuilder, task: Task): void {
   if (task.desiredState === "remove") return;
   out.update(task.id, {
     ...task,

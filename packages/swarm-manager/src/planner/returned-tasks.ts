@@ -10,11 +10,11 @@ import { isLive, mustLeaveNode, wasAssigned } from "./task-predicates.ts";
 /** With the value `false`, a task of this service that was stopped because its node was down always ends. */
 const KEEP_RETURNED_LABEL = "waggle.keep-returned-tasks";
 
-/** The state version from which all dispatchers know `Task.mayStay`. */
+/** The state version from which all dispatchers know `Task.mayStayOnReturn`. */
 const MAY_STAY_STATE_VERSION = 6;
 
-/** Whether a task that is stopped because its node is down may be kept if the node returns in time. Such a task gets `Task.mayStay`. */
-export function mayStay(view: View, task: Task): boolean {
+/** Whether a task that is stopped because its node is down may be kept if the node returns in time. Such a task gets `Task.mayStayOnReturn`. */
+export function mayStayOnReturn(view: View, task: Task): boolean {
   const node = view.get("node", task.nodeId);
   return (
     task.status.state === "running" &&
@@ -25,7 +25,7 @@ export function mayStay(view: View, task: Task): boolean {
   );
 }
 
-/** Whether the node of a task with `Task.mayStay` is no longer down, so that the task must now be kept or stopped. */
+/** Whether the node of a task with `Task.mayStayOnReturn` is no longer down, so that the task must now be kept or stopped. */
 export function hasReturned(view: View, task: Task): boolean {
   return task.mayStay === true && view.get("node", task.nodeId)?.status.state !== "down";
 }

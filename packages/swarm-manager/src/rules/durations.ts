@@ -7,7 +7,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
 };
 
 /** Reads a duration in a label, such as `1h30m`. `NaN` if the text is none. */
-export function durationMsOf(text: string): number {
+export function parseDurationMs(text: string): number {
   let ms = 0;
   const rest = text.replace(
     /(\d+(?:\.\d+)?)(ms|[smhd])/gy,

@@ -32,18 +32,22 @@ export function nodeArgument(view: View, id: string): string {
 }
 
 /** Quotes a word for a shell, if necessary. */
-export function quoted(word: string): string {
+export function shellQuote(word: string): string {
   return /^\w[\w.=:/-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 /** Abbreviates a list, such as `a, b, c and 2 more`. */
-export function firstFew<T>(items: readonly T[], max: number, textOf: (item: T) => string): string {
+export function abbreviateList<T>(
+  items: readonly T[],
+  max: number,
+  textOf: (item: T) => string,
+): string {
   const more = items.length > max ? ` and ${items.length - max} more` : "";
   return items.slice(0, max).map(textOf).join(", ") + more;
 }
 
 export function nodeNames(view: View, ids: readonly string[]): string {
-  return firstFew(ids, NAMED_NODES_MAX, (id) => namedNode(view, id).name);
+  return abbreviateList(ids, NAMED_NODES_MAX, (id) => namedNode(view, id).name);
 }
 
 /** Formats a count with its noun, such as `1 task` or `2 tasks`. */

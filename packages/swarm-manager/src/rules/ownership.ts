@@ -19,7 +19,7 @@ export function isRestricted(caller: Caller | undefined): caller is Caller {
  * @param what - Completes "may not".
  * @param instead - Something that the user can do, as a sentence.
  */
-export function refusal({ name }: Caller, what: string, instead?: string): ControlError {
+export function permissionDenied({ name }: Caller, what: string, instead?: string): ControlError {
   const advice =
     instead === undefined ? "An administrator can do this" : `${instead}, or ask an administrator`;
   return new ControlError(
@@ -45,7 +45,10 @@ export function ownerText({ labels }: Annotations): string {
 /** Checks that the caller may deploy the stack. @throws ControlError `permission-denied` */
 export function requireStackAccess(caller: Caller | undefined, stack: string): void {
   if (!isRestricted(caller) || ownsStack(caller, stack)) return;
-  throw refusal(caller, `change stack ${stack}, only ${caller.stacks.join(", ") || "none"}`);
+  throw permissionDenied(
+    caller,
+    `change stack ${stack}, only ${caller.stacks.join(", ") || "none"}`,
+  );
 }
 
 /**
@@ -56,7 +59,7 @@ export function requireStackAccess(caller: Caller | undefined, stack: string): v
  */
 export function requireOwner(caller: Caller | undefined, action: string, spec: Annotations): void {
   if (!isRestricted(caller) || owns(caller, spec)) return;
-  throw refusal(caller, `${action} ${spec.name}, which belongs to ${ownerText(spec)}`);
+  throw permissionDenied(caller, `${action} ${spec.name}, which belongs to ${ownerText(spec)}`);
 }
 
 /**

@@ -17,7 +17,7 @@ import type {
 } from "@waggle/swarm-state";
 import { invalid } from "../errors.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
-import { durationMsOf } from "./durations.ts";
+import { parseDurationMs } from "./durations.ts";
 import {
   POINTS_GIVEN_UP_MS,
   STANDBY_EVERY_MS_MAX,
@@ -57,14 +57,14 @@ export interface StandbyStatus {
 /** What the labels of a service ask for. `undefined` also if they are invalid: earlier releases did not check them. */
 export function standbySettingsOf({ labels }: Annotations): StandbySettings | undefined {
   const pause = labels[STANDBY_MAX_PAUSE_LABEL];
-  const everyMs = durationMsOf(labels[STANDBY_EVERY_LABEL] ?? "");
-  const maxPauseMs = pause === undefined ? STANDBY_PAUSE_MS : durationMsOf(pause);
+  const everyMs = parseDurationMs(labels[STANDBY_EVERY_LABEL] ?? "");
+  const maxPauseMs = pause === undefined ? STANDBY_PAUSE_MS : parseDurationMs(pause);
   if (!(everyMs >= STANDBY_EVERY_MS_MIN && everyMs <= STANDBY_EVERY_MS_MAX)) return undefined;
   const isValid = maxPauseMs >= STANDBY_PAUSE_MS_MIN && maxPauseMs <= STANDBY_PAUSE_MS_MAX;
   if (!isValid) return undefined;
   const keep = labels[STANDBY_KEEP_LABEL];
   if (keep === undefined) return { everyMs, maxPauseMs };
-  const keepMs = durationMsOf(keep);
+  const keepMs = parseDurationMs(keep);
   const canKeep = keepMs >= STANDBY_KEEP_MS_MIN && keepMs <= STANDBY_KEEP_MS_MAX;
   return canKeep ? { everyMs, maxPauseMs, keepMs } : undefined;
 }

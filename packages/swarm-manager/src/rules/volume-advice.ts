@@ -3,7 +3,7 @@ import { awaitedBackupOf, pathOfPin, unconfirmedSince } from "@waggle/swarm-stat
 import { NAMED_VOLUMES_MAX } from "./limits.ts";
 import { newerCopiesOf, copyScanChoices } from "./newer-copies.ts";
 import { isReleasable, usableCopyOf } from "./standby.ts";
-import { durationText, firstFew, namedNode, nodeArgument, quoted } from "./format.ts";
+import { durationText, abbreviateList, namedNode, nodeArgument, shellQuote } from "./format.ts";
 
 /** What a user can do if tasks cannot run on the node of their volume. Each entry is an alternative. */
 export function recoveryOptions(view: View, volume: Volume, nowMs?: number): string[] {
@@ -72,7 +72,7 @@ export function failoverAdvice(view: View, volume: Volume, nowMs?: number): stri
     .map(({ name }) => name)
     .sort();
   return [
-    `Start from the standby copy of ${firstFew(names, NAMED_VOLUMES_MAX, String)} ${copyText(view, copy, nowMs)}, and lose later writes: \`swarm-node volume failover ${names[0]}\`.`,
+    `Start from the standby copy of ${abbreviateList(names, NAMED_VOLUMES_MAX, String)} ${copyText(view, copy, nowMs)}, and lose later writes: \`swarm-node volume failover ${names[0]}\`.`,
   ];
 }
 
@@ -80,7 +80,7 @@ export function failoverAdvice(view: View, volume: Volume, nowMs?: number): stri
 export function copyText(view: View, { nodeId, atMs }: StandbyCopy, nowMs?: number): string {
   const age =
     nowMs === undefined ? "" : ` (${durationText(Math.round((nowMs - atMs) / 1e3) * 1e3)} old)`;
-  return `on ${placeOf(view, nodeId)}${age}`;
+  return `on ${nodeStateText(view, nodeId)}${age}`;
 }
 
 /** Whether the node is down, or was removed. */
@@ -115,11 +115,11 @@ export function howToColocate(
 
 /** Advice for a host path, which Waggle does not copy. */
 export function hostPathAdvice(name: string): string {
-  return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${quoted(name)}\`, and deploy with a constraint for that node.`;
+  return `To use another node, stop the service, copy the files, run \`swarm-node volume release ${shellQuote(name)}\`, and deploy with a constraint for that node.`;
 }
 
 /** Describes a node and its state, such as `node b, which is drained`. */
-export function placeOf(view: View, nodeId: string): string {
+export function nodeStateText(view: View, nodeId: string): string {
   const node = view.get("node", nodeId);
   const place = `node ${namedNode(view, nodeId).name}`;
   if (node === undefined) return `${place}, which was removed`;

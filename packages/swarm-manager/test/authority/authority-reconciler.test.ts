@@ -27,7 +27,7 @@ test("a leader that finds an exposed gossip key lets nodes connect before it rep
   const crypto = { createSecret: () => "" } as CryptoPort;
   const context = { store, clock, crypto, newId: createIds(), logger: silentLogger };
   startReconcilers(
-    [new AuthorityReconciler({ ...context, onTheftEnded: () => undefined })],
+    [new AuthorityReconciler({ ...context, onCompromiseEnded: () => undefined })],
     context,
   );
   const ring = () => store.view().get("cluster", idOf("cluster"))?.keys?.gossip;

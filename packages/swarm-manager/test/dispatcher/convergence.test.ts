@@ -143,7 +143,7 @@ function openManager() {
   return { clock, store, link, dispatcher, stop };
 }
 
-async function carryOut(
+async function applyStep(
   each: Step,
   agent: ModelAgent,
   { clock, store, link, dispatcher }: ReturnType<typeof openManager>,
@@ -196,7 +196,7 @@ test("after any faults, the agent has its tasks and the state has the agent's st
         await create(store, unready, managerNode("m1", 1));
         agent.connect((channel) => dispatcher.accept(channel.manager));
         for (const each of steps) {
-          await carryOut(each, agent, manager);
+          await applyStep(each, agent, manager);
           // Some steps fall into the same event-loop iteration.
           if (each.type !== "stop") await settle();
           agent.listen(store);

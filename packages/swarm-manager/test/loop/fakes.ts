@@ -44,7 +44,7 @@ export class ManualClock implements Clock {
 
 /** Lets all promises that can settle do so. */
 export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) await Promise.resolve();
+  for (let tick = 0; tick < 50; tick++) await Promise.resolve();
 }
 
 class FakeStoreError extends Error {

@@ -4,7 +4,7 @@ import type { Table } from "./table.ts";
 import type { PerKind } from "./tables.ts";
 
 /** The objects of one table. */
-interface Part<O extends CoreObject> {
+interface TableCapture<O extends CoreObject> {
   readonly table: Table<O>;
   readonly ids: readonly string[];
   /** The objects collected so far, in the order of `ids`. */
@@ -21,7 +21,7 @@ interface Part<O extends CoreObject> {
  */
 export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   readonly counts: Readonly<Record<string, number>>;
-  readonly #parts = new Map<string, Part<O>>();
+  readonly #parts = new Map<string, TableCapture<O>>();
 
   constructor(tables: PerKind<Table<O>>, kinds: readonly string[]) {
     const counts: Record<string, number> = {};
@@ -56,7 +56,7 @@ export class SnapshotCapture<O extends CoreObject> implements Iterable<O> {
   }
 }
 
-function collectNext<O extends CoreObject>({ table, ids, objects, kept }: Part<O>): O {
+function collectNext<O extends CoreObject>({ table, ids, objects, kept }: TableCapture<O>): O {
   const id = ids[objects.length] ?? "";
   const object = kept.get(id) ?? table.get(id);
   assert(object !== undefined, "a deleted object was kept");

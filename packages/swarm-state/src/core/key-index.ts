@@ -36,9 +36,9 @@ export class KeyIndex {
     // Further ids may be added during the iteration.
     return {
       after: (last) => {
-        const present = this.#ids.get(key);
-        if (typeof present !== "string") return present?.cursor().after(last);
-        return present > last ? present : undefined;
+        const current = this.#ids.get(key);
+        if (typeof current !== "string") return current?.cursor().after(last);
+        return current > last ? current : undefined;
       },
     };
   }

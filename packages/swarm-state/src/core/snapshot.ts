@@ -69,12 +69,12 @@ export async function readSnapshot<O extends CoreObject, P>(
         "damaged",
         `a chunk of the snapshot is ${describeValue(chunk)}, not a Uint8Array`,
       );
-    decoding(() => reader.push(chunk));
+    wrapDecodeErrors(() => reader.push(chunk));
   }
-  return { header: decoding(() => reader.end()), tables, hashSum, writtenAtMs };
+  return { header: wrapDecodeErrors(() => reader.end()), tables, hashSum, writtenAtMs };
 }
 
-function decoding<T>(step: () => T): T {
+function wrapDecodeErrors<T>(step: () => T): T {
   try {
     return step();
   } catch (cause) {

@@ -59,12 +59,12 @@ export function localVolumesOf(task: VolumeUser): readonly string[] {
   const { keptVolumes = [] } = task;
   if (sources.length + keptVolumes.length === 0) return NONE;
   const names = sources.map((source) =>
-    source.includes("{{") ? steadyName(task, source) : source,
+    source.includes("{{") ? stableVolumeName(task, source) : source,
   );
   return [...new Set([...names, ...keptVolumes.map(({ name }) => name)].filter(isVolumeName))];
 }
 
-function steadyName(task: VolumeUser, source: string): string {
+function stableVolumeName(task: VolumeUser, source: string): string {
   const [one, other] = ["0".repeat(25), "1".repeat(25)];
   try {
     const name = createExpander({ ...task, id: one, nodeId: one }, SAMPLE_NODE)(source);

@@ -31,8 +31,8 @@ export class Catalog {
     if (!isPlain(kinds))
       throw new StoreError("misuse", `kinds must be an object, not ${describeValue(kinds)}`);
     for (const [name, kind] of Object.entries(kinds)) {
-      const mistake = mistakeOf(name, kind);
-      if (mistake !== undefined) throw new StoreError("misuse", `kind ${name}: ${mistake}`);
+      const problem = findKindError(name, kind);
+      if (problem !== undefined) throw new StoreError("misuse", `kind ${name}: ${problem}`);
       this.#rules.set(name, new KindRules(kind, report));
     }
     this.kinds = [...this.#rules];
@@ -123,7 +123,7 @@ export function unreadableRow(stored: StoredObject, cause: unknown, shown?: Stor
   return new Row(stored, shown ?? throwing, [indexEntry(...UNINDEXED)], failure);
 }
 
-function mistakeOf(name: string, kind: unknown): string | undefined {
+function findKindError(name: string, kind: unknown): string | undefined {
   if (!isPlain(kind) || !isValidator(kind["schema"]))
     return "expected { schema }, with a validator that follows Standard Schema";
   const { indexes = {}, unique = [], migrations = [], retired = [] } = kind;

@@ -26,7 +26,7 @@ export class TransactionQueues {
   }
 }
 
-interface Favoured {
+interface FavouredTransaction {
   /** Its last attempt that failed. */
   readonly attempt: number;
   readonly reads: ReadonlySet<number>;
@@ -38,7 +38,7 @@ interface Favoured {
 /** Prevents starvation. The leader learns of each write first, so it would win every race for a contended object. All members see failed attempts in the log, and back off in favour of the transaction that has failed most often. */
 export class StarvationGuard {
   readonly #clock: StoreClock;
-  #favoured: Favoured | undefined;
+  #favoured: FavouredTransaction | undefined;
 
   constructor(clock: StoreClock) {
     this.#clock = clock;
@@ -69,7 +69,7 @@ export class StarvationGuard {
   }
 
   /** Returns the favoured transaction. Its priority expires, because it may have given up, and also ends if the clock jumps back. */
-  #current(): Favoured | undefined {
+  #current(): FavouredTransaction | undefined {
     if (this.#favoured === undefined) return undefined;
     const { sinceMs, attempt } = this.#favoured;
     if (Math.abs(this.#clock.now() - sinceMs) >= attempt * STARVATION_BACKOFF_MS)

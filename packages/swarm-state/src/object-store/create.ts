@@ -36,7 +36,7 @@ class RowStore {
   readonly #catalog: Catalog;
   readonly #clock: StoreClock;
   readonly #state: ObjectState;
-  readonly #rightOfWay: StarvationGuard;
+  readonly #starvationGuard: StarvationGuard;
   readonly #pendingRows: PendingRows;
   readonly #updates: TransactionRunner;
   readonly #watchers: Watchers<ObjectEvent>;
@@ -57,13 +57,13 @@ class RowStore {
     const report = (error: unknown): void => this.#watchers.report(error);
     this.#catalog = new Catalog(options.kinds, report);
     this.#state = new ObjectState(this.#catalog);
-    this.#rightOfWay = new StarvationGuard(clock);
+    this.#starvationGuard = new StarvationGuard(clock);
     this.#pendingRows = new PendingRows(this.#catalog, this.#state, clock);
     this.#updates = new TransactionRunner({
       catalog: this.#catalog,
       state: this.#state,
       clock,
-      rightOfWay: this.#rightOfWay,
+      starvationGuard: this.#starvationGuard,
       pendingRows: this.#pendingRows,
       releaseCheck: new ReleaseCheck(this.#catalog, this.#state, report),
     });
@@ -157,7 +157,7 @@ class RowStore {
       return "ignored";
     }
     const isCurrent = state.conflicts.isCurrent(entry);
-    this.#rightOfWay.observe(entry, isCurrent);
+    this.#starvationGuard.observe(entry, isCurrent);
     if (!isCurrent) {
       state.commit(index, []);
       return "conflict";
@@ -169,7 +169,7 @@ class RowStore {
 
   #publish(event: ObjectEvent, bytes: number): void {
     Object.freeze(event.changes);
-    this.#pendingRows.afterwards(() => {
+    this.#pendingRows.whenReady(() => {
       this.#history.add(Object.freeze(event), bytes);
       this.#watchers.publish(event);
     });

@@ -39,16 +39,16 @@ export class KindRules {
 
   /** Returns the output of the schema as a frozen copy, which equals what other members read from the log. */
   *parse(subject: string, input: unknown): Steps<unknown> {
-    const answer = yield* this.#validate(subject, input);
-    if (answer.issues === undefined) return frozenCopy(subject, answer.value);
-    const reasons = Array.from(answer.issues)
+    const validation = yield* this.#validate(subject, input);
+    if (validation.issues === undefined) return frozenCopy(subject, validation.value);
+    const reasons = Array.from(validation.issues)
       .slice(0, SHOWN_ISSUES_MAX)
       .map((issue) => {
         const keys = keysOf(issue);
         return keys.length === 0 ? issue.message : `${keys.join(".")}: ${issue.message}`;
       });
     throw new StoreError("invalid-object", `${subject} is invalid: ${reasons.join("; ")}`, {
-      cause: answer.issues,
+      cause: validation.issues,
     });
   }
 
@@ -63,8 +63,8 @@ export class KindRules {
 
   /** Like {@link tryValidate}, and returns the output, if there is one. */
   *probe(subject: string, value: unknown): Steps<unknown> {
-    const answer = yield* this.tryValidate(subject, value);
-    return answer.issues === undefined ? answer.value : undefined;
+    const validation = yield* this.tryValidate(subject, value);
+    return validation.issues === undefined ? validation.value : undefined;
   }
 
   /** Reports the first likely mistake in this kind to `onError`. */
@@ -86,29 +86,29 @@ export class KindRules {
     this.checkFormat(subject, format);
     const value = yield* this.#migrateOnce(subject, format, stored);
     if (!isSame(value, yield* this.#migrateOnce(subject, format, stored))) {
-      throw nondeterministic(subject, "another value in each run");
+      throw nondeterminismError(subject, "another value in each run");
     }
     if (this.migrationFailure !== undefined) throw this.migrationFailure;
     return value;
   }
 
   *#validate(subject: string, input: unknown): Steps<Validation<unknown>> {
-    let answer: unknown;
+    let validation: unknown;
     try {
-      answer = this.#kind.schema["~standard"].validate(input);
-      if (isPromise(answer)) {
+      validation = this.#kind.schema["~standard"].validate(input);
+      if (isPromise(validation)) {
         this.isAsync = true;
-        answer = yield answer;
+        validation = yield validation;
       }
     } catch (cause) {
       throw new StoreError("misuse", `${subject}: the schema threw: ${messageOf(cause)}`, {
         cause,
       });
     }
-    if (isValidation(answer)) return answer;
+    if (isValidation(validation)) return validation;
     throw new StoreError(
       "misuse",
-      `${subject}: the schema must return a value or issues, not ${describeValue(answer)}`,
+      `${subject}: the schema must return a value or issues, not ${describeValue(validation)}`,
     );
   }
 
@@ -152,7 +152,7 @@ export function isIndexKey(key: unknown): key is IndexKey {
 }
 
 /** The error for a migration whose result varies. */
-export function nondeterministic(subject: string, result: string): StoreError {
+export function nondeterminismError(subject: string, result: string): StoreError {
   return new StoreError(
     "unreadable",
     `${subject}: its migration gives ${result}. Set each new field in the migration itself, from nothing but the stored value. Write random values and times in a transaction`,
@@ -177,11 +177,11 @@ function call(subject: string, name: string, usersFunction: () => unknown): unkn
 }
 
 /** Whether a value is a validation result. Some validators return an array with an `issues` property. */
-function isValidation(answer: unknown): answer is Validation<unknown> {
-  if (!isPlain(answer) && !Array.isArray(answer)) return false;
-  return "issues" in answer && answer["issues"] !== undefined
-    ? Array.isArray(answer["issues"])
-    : "value" in answer;
+function isValidation(validation: unknown): validation is Validation<unknown> {
+  if (!isPlain(validation) && !Array.isArray(validation)) return false;
+  return "issues" in validation && validation["issues"] !== undefined
+    ? Array.isArray(validation["issues"])
+    : "value" in validation;
 }
 
 /** Returns a deeply frozen copy. Throws StoreError `invalid-object`, `too-large`. */

@@ -20,7 +20,7 @@ export class PendingRows {
   }
 
   /** Calls `publish` once the pending rows are ready, preserving the order of calls. Call it after each change. */
-  afterwards(publish: () => void): void {
+  whenReady(publish: () => void): void {
     if (this.ended === undefined && this.#catalog.pending.length === 0) {
       publish();
       return;

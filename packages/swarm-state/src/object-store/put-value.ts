@@ -14,7 +14,12 @@ export interface PutCall {
 }
 
 /** Computes the value that a `put` stores. The schema runs once, unless a stored field might be lost or transformed again. */
-export function* valueOf({ rules, subject, input: given, source }: PutCall): Steps<unknown> {
+export function* computeStoredValue({
+  rules,
+  subject,
+  input: given,
+  source,
+}: PutCall): Steps<unknown> {
   if (source === undefined) return yield* rules.parse(subject, given);
   // A schema may change its argument. Deeper parts that come from the source are frozen.
   const input = shallowCopy(given);

@@ -2,12 +2,12 @@ import { isStoreError, StoreError } from "../errors.ts";
 import { type Catalog, UNINDEXED, unreadableRow } from "./catalog.ts";
 import { slotOfObject } from "./conflicts.ts";
 import { encodeEntry } from "./formats.ts";
-import { type KindRules, nondeterministic } from "./kind-rules.ts";
+import { type KindRules, nondeterminismError } from "./kind-rules.ts";
 import type { LogCall } from "./log-call.ts";
 import { compareSamples, migratedRows } from "./migration-samples.ts";
 import type { Put } from "./row.ts";
 import type { ObjectState } from "./state.ts";
-import { publishUnique, unpublished } from "./unique-indexes.ts";
+import { publishUnique, unpublishedIndexes } from "./unique-indexes.ts";
 
 /** Compares this program with what other members have published, and publishes what is missing. */
 export class ReleaseCheck {
@@ -55,7 +55,7 @@ export class ReleaseCheck {
     const state = this.#state;
     const changes = [];
     for (const [kind, rules] of this.#catalog.kinds) {
-      if (unpublished(state, kind, rules).length === 0) continue;
+      if (unpublishedIndexes(state, kind, rules).length === 0) continue;
       const table = state.tables.of(kind);
       // The first `put` publishes without an extra entry. A broken release must not block others.
       if (table.count() === 0 || table.countKeyed(...UNINDEXED) > 0) continue;
@@ -67,7 +67,7 @@ export class ReleaseCheck {
   #compare(kind: string, rules: KindRules): Put[] {
     const { differing, change } = compareSamples(this.#state, kind, rules);
     if (differing === undefined) return change === undefined ? [] : [change];
-    const failure = nondeterministic(
+    const failure = nondeterminismError(
       `${kind} ${differing.id}`,
       "another value than on another member, or at an earlier start",
     );
@@ -80,7 +80,7 @@ export class ReleaseCheck {
 
   async #publish(changes: readonly Put[], call: LogCall): Promise<boolean> {
     const slots = changes.map(({ kind, id }) => slotOfObject(kind, id));
-    const footprint = {
+    const readWriteSet = {
       base: this.#state.index,
       layout: this.#catalog.layout,
       reads: slots,
@@ -89,7 +89,7 @@ export class ReleaseCheck {
     };
     try {
       return (
-        (await call.submit(encodeEntry({ ...footprint, attempt: 1, nowMs: 0, changes }))) !==
+        (await call.submit(encodeEntry({ ...readWriteSet, attempt: 1, nowMs: 0, changes }))) !==
         undefined
       );
     } catch (cause) {

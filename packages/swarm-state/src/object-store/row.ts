@@ -50,7 +50,7 @@ export class Row implements CoreObject {
 export type Put = Pick<StoredObject, "kind" | "id" | "format" | "value">;
 
 /** The object after a write. */
-export function written(
+export function objectAfterPut(
   { kind, id, format, value }: Put,
   before: Row | undefined,
   version: number,

@@ -2,7 +2,7 @@ import { CommittedState } from "../core/committed.ts";
 import type { Catalog } from "./catalog.ts";
 import { ConflictDetector, type SavedConflicts } from "./conflicts.ts";
 import { type Entry, modelOf } from "./formats.ts";
-import { type Row, written } from "./row.ts";
+import { type Row, objectAfterPut } from "./row.ts";
 import type { ObjectChange } from "./store.ts";
 
 /** The replicated state of an object store, identical on all members. */
@@ -30,7 +30,7 @@ export class ObjectState extends CommittedState<Row, SavedConflicts> {
     for (const change of entry.changes) {
       const previous = this.tables.of(change.kind).get(change.id);
       if ("value" in change) {
-        const object = this.#catalog.rowOf(written(change, previous, index, entry.nowMs));
+        const object = this.#catalog.rowOf(objectAfterPut(change, previous, index, entry.nowMs));
         changes.push({ type: previous === undefined ? "create" : "update", object, previous });
       } else if (previous !== undefined) {
         changes.push({ type: "delete", object: previous, previous: undefined });

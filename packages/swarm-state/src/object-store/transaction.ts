@@ -8,7 +8,7 @@ import type { Catalog } from "./catalog.ts";
 import { NO_ENTRIES } from "./kind-rules.ts";
 import type { ReadSet } from "./read-set.ts";
 import type { RewriteSource } from "./rewrite.ts";
-import { Row, written } from "./row.ts";
+import { Row, objectAfterPut } from "./row.ts";
 import type { Expected } from "./store.ts";
 import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
 import type { ValidationOutcome, Validations } from "./validations.ts";
@@ -69,7 +69,7 @@ export class RowTransaction extends RowView {
     const source = this.#sourceOf(kind, before, expected);
     this.#dependOnFailure(kind, id, () => {
       if (before !== undefined) rules.checkFormat(subject, before.stored.format);
-      const answer = this.#journal.validations.answerTo({ rules, subject, input, source });
+      const answer = this.#journal.validations.validate({ rules, subject, input, source });
       this.#store(kind, id, answer);
       this.#journal.calls.push((tx) =>
         tx.#dependOnFailure(kind, id, () => tx.#store(kind, id, answer)),
@@ -115,7 +115,7 @@ export class RowTransaction extends RowView {
     if (take === undefined) this.#reads.addPending(kind, id);
     else this.#journal.answered += 1;
     const value = take?.();
-    const object = written(
+    const object = objectAfterPut(
       { kind, id, format: rules.format, value },
       before,
       UNCOMMITTED,

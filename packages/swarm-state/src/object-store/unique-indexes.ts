@@ -4,16 +4,16 @@ import type { KindRules } from "./kind-rules.ts";
 import type { Put } from "./row.ts";
 import type { Rows } from "./view.ts";
 
-/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link Published}. */
+/** An internal kind. Each object's ID is the name of an application kind, and its value is a list of {@link PublishedIndex}. */
 export const UNIQUE = "$unique";
 
 /** A unique index, and the newest format of a release that had it. */
-type Published = readonly [index: string, format: number];
+type PublishedIndex = readonly [index: string, format: number];
 
 const NONE: readonly never[] = [];
 
 /** Caches the last published list that matched this program's unique indexes exactly, so that most writes skip the comparison. */
-const agreed = new WeakMap<KindRules, readonly Published[]>();
+const agreed = new WeakMap<KindRules, readonly PublishedIndex[]>();
 
 function isAgreed(rows: Rows, kind: string, rules: KindRules): boolean {
   const published = publishedOf(rows, kind);
@@ -25,11 +25,11 @@ function isAgreed(rows: Rows, kind: string, rules: KindRules): boolean {
   return isEqual;
 }
 
-function publishedOf({ tables }: Rows, kind: string): readonly Published[] {
-  return (tables.of(UNIQUE).get(kind)?.stored.value ?? NONE) as readonly Published[];
+function publishedOf({ tables }: Rows, kind: string): readonly PublishedIndex[] {
+  return (tables.of(UNIQUE).get(kind)?.stored.value ?? NONE) as readonly PublishedIndex[];
 }
 
-function isRetired([index, format]: Published, rules: KindRules): boolean {
+function isRetired([index, format]: PublishedIndex, rules: KindRules): boolean {
   return format < rules.format || (rules.retired.includes(index) && !rules.unique.includes(index));
 }
 
@@ -48,7 +48,7 @@ export function uniqueRefusal(rows: Rows, kind: string, rules: KindRules): Store
 }
 
 /** The unique indexes of this program that are not published yet. */
-export function unpublished(rows: Rows, kind: string, rules: KindRules): readonly string[] {
+export function unpublishedIndexes(rows: Rows, kind: string, rules: KindRules): readonly string[] {
   if (rules.unique.length === 0 || isAgreed(rows, kind, rules)) return NONE;
   return rules.unique.filter(
     (name) =>
@@ -61,7 +61,7 @@ export function publishUnique(rows: Rows, kind: string, rules: KindRules): reado
   if (isAgreed(rows, kind, rules)) return NONE;
   const before = publishedOf(rows, kind);
   const kept = before.filter((each) => !isRetired(each, rules));
-  const added = unpublished(rows, kind, rules).map((index) => [index, rules.format]);
+  const added = unpublishedIndexes(rows, kind, rules).map((index) => [index, rules.format]);
   if (added.length === 0 && kept.length === before.length) return [];
   return [{ kind: UNIQUE, id: kind, format: 1, value: [...kept, ...added] }];
 }

@@ -13,24 +13,24 @@ import type { ObjectState } from "./state.ts";
 import type { Updated } from "./store.ts";
 
 /** Dependencies of {@link TransactionRunner}. */
-export interface UpdatePorts {
+export interface TransactionRunnerDependencies {
   readonly catalog: Catalog;
   readonly state: ObjectState;
   readonly clock: StoreClock;
-  readonly rightOfWay: StarvationGuard;
+  readonly starvationGuard: StarvationGuard;
   readonly pendingRows: PendingRows;
   readonly releaseCheck: ReleaseCheck;
 }
 
 /** Runs each transaction against this member's state, and retries it until its entry commits without a conflict. */
 export class TransactionRunner {
-  readonly #ports: UpdatePorts;
-  readonly #lines = new TransactionQueues();
+  readonly #deps: TransactionRunnerDependencies;
+  readonly #queues = new TransactionQueues();
   #pending = 0;
   #isWriting = false;
 
-  constructor(ports: UpdatePorts) {
-    this.#ports = ports;
+  constructor(deps: TransactionRunnerDependencies) {
+    this.#deps = deps;
   }
 
   /** Throws inside a transaction, because store calls that bypass `tx` would not be checked for conflicts. */
@@ -44,29 +44,29 @@ export class TransactionRunner {
     if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
     this.#pending += 1;
-    let line;
+    let queuePosition;
     try {
       if (this.#mustPrepare()) await this.prepare(call);
       const first = this.#run(write, 1);
-      line = this.#lines.join(first.entry);
-      if (line.ahead.length > 0) await call.waitFor(Promise.all(line.ahead));
+      queuePosition = this.#queues.join(first.entry);
+      if (queuePosition.ahead.length > 0) await call.waitFor(Promise.all(queuePosition.ahead));
       return await this.#commit(write, first, call);
     } finally {
       this.#pending -= 1;
-      line?.leave();
+      queuePosition?.leave();
     }
   }
 
   /** Waits until the migrated objects are checked. Call it before the user reads them. */
   async prepare(call: LogCall): Promise<void> {
-    const { pendingRows, releaseCheck } = this.#ports;
+    const { pendingRows, releaseCheck } = this.#deps;
     await pendingRows.wait(call);
     if (releaseCheck.isDue()) await releaseCheck.run(call);
     await pendingRows.wait(call);
   }
 
   #mustPrepare(): boolean {
-    return this.#ports.pendingRows.ended !== undefined || this.#ports.releaseCheck.isDue();
+    return this.#deps.pendingRows.ended !== undefined || this.#deps.releaseCheck.isDue();
   }
 
   async #commit<T>(
@@ -74,7 +74,7 @@ export class TransactionRunner {
     first: TransactionRun<T>,
     call: LogCall,
   ): Promise<Updated<T>> {
-    const { state, rightOfWay } = this.#ports;
+    const { state, starvationGuard } = this.#deps;
     /** Whether this member has applied all that was committed before the call. */
     let isUpToDate = false;
     for (let run = first, attempt = 1; ;) {
@@ -83,12 +83,13 @@ export class TransactionRunner {
         if (this.#mustPrepare()) await this.prepare(call);
         run = this.#run(write, attempt);
       } else if (run.paused !== undefined) {
-        await this.#ports.pendingRows.wait(call);
-        if (state.conflicts.isCurrent(run.entry)) run = this.#inside(run.paused.resume);
+        await this.#deps.pendingRows.wait(call);
+        if (state.conflicts.isCurrent(run.entry))
+          run = this.#runInsideTransaction(run.paused.resume);
       }
       if (run.paused !== undefined) continue;
       const { entry } = run;
-      const otherFirst = rightOfWay.backOff(entry);
+      const otherFirst = starvationGuard.backOff(entry);
       if (otherFirst !== undefined) {
         await call.waitFor(otherFirst);
       } else if (entry.changes.length > 0) {
@@ -107,12 +108,14 @@ export class TransactionRunner {
   }
 
   #run<T>(write: TransactionFunction<T>, attempt: number): TransactionRun<T> {
-    const { catalog, state, clock } = this.#ports;
+    const { catalog, state, clock } = this.#deps;
     const nowMs = checkedTime(clock.now());
-    return this.#inside(() => runTransaction(write, { catalog, committed: state, attempt, nowMs }));
+    return this.#runInsideTransaction(() =>
+      runTransaction(write, { catalog, committed: state, attempt, nowMs }),
+    );
   }
 
-  #inside<T>(run: () => TransactionRun<T>): TransactionRun<T> {
+  #runInsideTransaction<T>(run: () => TransactionRun<T>): TransactionRun<T> {
     this.#isWriting = true;
     try {
       return run();
@@ -122,7 +125,7 @@ export class TransactionRunner {
   }
 
   #checkApplied(base: number): void {
-    if (this.#ports.state.index > base) return;
+    if (this.#deps.state.index > base) return;
     throw new StoreError(
       "unknown-outcome",
       "the log took the transaction, but did not apply it to this store: connect each store to the log whose state machine it is",

@@ -1,5 +1,5 @@
 import { deepCopy, isSame, shallowCopy } from "./fields.ts";
-import { type PutCall, valueOf } from "./put-value.ts";
+import { type PutCall, computeStoredValue } from "./put-value.ts";
 import { runSteps } from "./steps.ts";
 
 /** The validation result of a `put`. */
@@ -16,14 +16,14 @@ export class Validations {
     | Map<string, { readonly call: PutCall; readonly answer: ValidationOutcome }[]>
     | undefined;
 
-  answerTo(given: PutCall): ValidationOutcome {
+  validate(given: PutCall): ValidationOutcome {
     if (!given.rules.isAsync) {
       const input = shallowCopy(given.input);
-      const value = runSteps(valueOf(given));
+      const value = runSteps(computeStoredValue(given));
       if (!(value instanceof Promise)) return { take: () => value };
       // Now `isAsync` is set. Start again, on a copy.
       value.catch(() => undefined);
-      return this.answerTo({ ...given, input });
+      return this.validate({ ...given, input });
     }
     const earlier = this.#bySubject?.get(given.subject) ?? [];
     const known = earlier.find(
@@ -32,7 +32,7 @@ export class Validations {
     if (known !== undefined) return known.answer;
     // Both the caller and the schema may change the input in the meantime.
     const call = { ...given, input: deepCopy(given.input) };
-    const value = runSteps(valueOf({ ...given, input: deepCopy(given.input) }));
+    const value = runSteps(computeStoredValue({ ...given, input: deepCopy(given.input) }));
     if (!(value instanceof Promise)) return { take: () => value };
     const answer: ValidationOutcome = {};
     this.running.push(

@@ -74,7 +74,7 @@ export function renameRouteSecrets(labels: Labels, rename: (name: string) => str
 
 function read(labels: Labels): LabelledRoutes {
   try {
-    const starts = new Set(Object.keys(labels).filter(isRouteLabel).map(startOf));
+    const starts = new Set(Object.keys(labels).filter(isRouteLabel).map(labelPrefix));
     const routes = Array.from(starts, (start) => readRoute(labels, start));
     return {
       routes: routes.sort((a, b) => (`${a.host} ${a.path}` < `${b.host} ${b.path}` ? -1 : 1)),
@@ -86,7 +86,7 @@ function read(labels: Labels): LabelledRoutes {
 }
 
 /** The name of a label without its key. */
-function startOf(name: string): string {
+function labelPrefix(name: string): string {
   const start = name.slice(0, name.lastIndexOf(".") + 1);
   if (KEYS.includes(name.slice(start.length))) return start;
   throw new LabelError(
@@ -103,16 +103,16 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     const text = labels[start + key];
     if (text === undefined) return undefined;
     // Omit the value, which may be the password or key itself.
-    const given = parse === nameOf ? "" : `, not ${JSON.stringify(text)}`;
+    const given = parse === parseSecretName ? "" : `, not ${JSON.stringify(text)}`;
     return parse(text.trim()) ?? fail(key, `must be ${expected}${given}`);
   };
   const aHost = "a host name in ASCII or punycode, without scheme, port or path";
   const aSecret = "the name of a secret";
   const host =
-    value("host", hostOrWildcardOf, `${aHost}, and with * only as its first label`) ??
+    value("host", parseHostOrWildcard, `${aHost}, and with * only as its first label`) ??
     fail("host", "is missing");
-  const redirect = value("redirect", hostOf, `${aHost}, and without *`);
-  const tls = value("tls", flagOf, "true or false") ?? true;
+  const redirect = value("redirect", parseHost, `${aHost}, and without *`);
+  const tls = value("tls", parseFlag, "true or false") ?? true;
   const protocol = value("protocol", (text) => /^(?:http|h2c)$/.exec(text)?.[0], "http or h2c");
   if (redirect === undefined && !has("port"))
     fail("port", "is missing: name the port of the tasks");
@@ -137,60 +137,62 @@ function readRoute(labels: Labels, start: string): RouteSpec {
     );
   return {
     host,
-    path: value("path", pathOf, "a prefix such as /api, of letters, digits and _.~@:+,=-") ?? "/",
-    port: value("port", portOf, "a port from 1 to 65535"),
+    path:
+      value("path", parsePathPrefix, "a prefix such as /api, of letters, digits and _.~@:+,=-") ??
+      "/",
+    port: value("port", parsePort, "a port from 1 to 65535"),
     protocol: protocol === "h2c" ? protocol : undefined,
     redirect,
     tls,
-    bodyBytesMax: value("max-body", sizeOf, "a size such as 500k or 10m"),
+    bodyBytesMax: value("max-body", parseSize, "a size such as 500k or 10m"),
     holdMs: value(
       "hold",
-      holdOf,
+      parseHoldMs,
       `seconds or minutes, such as 45s or 2m, up to ${ROUTE_HOLD_MS_MAX / 60_000}m`,
     ),
     check: value("check", (text) => CHECK.exec(text)?.[0], "a path such as /up"),
-    password: value("password", nameOf, aSecret),
-    certificate: value("certificate", nameOf, aSecret),
-    key: value("key", nameOf, aSecret),
+    password: value("password", parseSecretName, aSecret),
+    certificate: value("certificate", parseSecretName, aSecret),
+    key: value("key", parseSecretName, aSecret),
   };
 }
 
-function hostOf(text: string): string | undefined {
+function parseHost(text: string): string | undefined {
   return HOST.exec(text.toLowerCase().replace(/\.$/, ""))?.[0];
 }
 
-function hostOrWildcardOf(text: string): string | undefined {
-  if (!isWildcard(text)) return hostOf(text);
-  const rest = hostOf(text.slice("*.".length));
+function parseHostOrWildcard(text: string): string | undefined {
+  if (!isWildcard(text)) return parseHost(text);
+  const rest = parseHost(text.slice("*.".length));
   return rest && `*.${rest}`;
 }
 
-function pathOf(text: string): string | undefined {
+function parsePathPrefix(text: string): string | undefined {
   const path = text.replace(/\/$/, "");
   return PATH.test(path) ? path || "/" : undefined;
 }
 
-function portOf(text: string): number | undefined {
+function parsePort(text: string): number | undefined {
   return /^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535 ? Number(text) : undefined;
 }
 
-function flagOf(text: string): boolean | undefined {
+function parseFlag(text: string): boolean | undefined {
   return /^(?:true|false)$/i.test(text) ? text.toLowerCase() === "true" : undefined;
 }
 
 /** Units are powers of 1024, as in Docker. */
-function sizeOf(text: string): number | undefined {
+function parseSize(text: string): number | undefined {
   const [, amount, unit = " "] = SIZE.exec(text) ?? [];
   const bytes = Math.floor(Number(amount) * 1024 ** " kmg".indexOf(unit.toLowerCase()));
   return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : undefined;
 }
 
-function holdOf(text: string): number | undefined {
+function parseHoldMs(text: string): number | undefined {
   const [, amount, unit] = /^(\d+)([sm])$/.exec(text === "0" ? "0s" : text) ?? [];
   const holdMs = Number(amount) * (unit === "m" ? 60_000 : 1_000);
   return holdMs <= ROUTE_HOLD_MS_MAX ? holdMs : undefined;
 }
 
-function nameOf(text: string): string | undefined {
+function parseSecretName(text: string): string | undefined {
   return /^[\w.-]+$/.test(text) ? text : undefined;
 }

@@ -136,7 +136,7 @@ export const standbySettingsSchema: Schema<StandbySettings> = record<StandbySett
   keepMs: optional(count, since),
 });
 
-const earlierSchema = record<RetiredCopyStore>({
+const retiredCopyStoreSchema = record<RetiredCopyStore>({
   ...storeFields,
   untilMs: number(),
   lastAtMs: optional(number(), { since: MOMENTS_SINCE }),
@@ -188,7 +188,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
       nodeId: optional(objectId),
     }),
   ),
-  earlier: optional(list(earlierSchema, LIST_ITEMS_MAX), since),
+  earlier: optional(list(retiredCopyStoreSchema, LIST_ITEMS_MAX), since),
   transfers: optional(list(transferSchema, LIST_ITEMS_MAX), { since: MOMENTS_SINCE }),
   obsolete: optional(list(record(storeFields), LIST_ITEMS_MAX)),
   departures: optional(list(record({ nodeId: objectId, sinceMs: number() }), LIST_ITEMS_MAX)),

@@ -5,7 +5,7 @@ import { print } from "./format.ts";
 import type { Functions } from "./functions.ts";
 import { type Action, type Body, type Branch, parseTemplate, type Template } from "./parse.ts";
 import { type Command, nameOf, type Operand, type Pipeline } from "./parse-pipeline.ts";
-import { isGroup, isInteger, isTrue, shown, typeOf, type Value } from "./values.ts";
+import { isComposite, isInteger, isTrue, printableValue, typeOf, type Value } from "./values.ts";
 
 export interface EvaluateOptions {
   /** The value of `.` and `$`. */
@@ -16,7 +16,7 @@ export interface EvaluateOptions {
 
 /** Evaluates a template as Go's `text/template` does with the option `missingkey=error`. @throws TemplateError */
 export function evaluate(source: Bytes, { data, functions, budget }: EvaluateOptions): Bytes {
-  const run = new Run(parseTemplate(source, functions, budget), budget);
+  const run = new Evaluator(parseTemplate(source, functions, budget), budget);
   try {
     return run.all(data);
   } catch (error) {
@@ -32,7 +32,7 @@ interface Variable {
 /** Why a body has ended early. */
 type Jump = "break" | "continue" | undefined;
 
-class Run {
+class Evaluator {
   readonly #template: Template;
   readonly #budget: TemplateBudget;
   #variables: Variable[] = [];
@@ -84,7 +84,7 @@ class Run {
   #action(action: Action, dot: Value): Jump {
     switch (action.kind) {
       case "print": {
-        const value = shown(this.#pipeline(action.pipeline, dot));
+        const value = printableValue(this.#pipeline(action.pipeline, dot));
         if (action.pipeline.variables.length === 0) this.#output += print([value], this.#budget);
         return undefined;
       }
@@ -181,12 +181,12 @@ class Run {
 function* itemsOf(value: Value): Generator<readonly [Value, Value]> {
   if (isInteger(value)) {
     for (let at = 0; at < value; at++) yield [null, typeof value === "number" ? at : BigInt(at)];
-  } else if (isGroup(value) && value.kind === "map") yield* value.entries;
+  } else if (isComposite(value) && value.kind === "map") yield* value.entries;
   else if (value !== null) throw invalid(`cannot range over a ${typeOf(value)}`);
 }
 
 function fieldOf(value: Value, name: Bytes): Value {
-  if (!isGroup(value)) throw invalid(`${typeOf(value)} has no field .${nameOf(name)}`);
+  if (!isComposite(value)) throw invalid(`${typeOf(value)} has no field .${nameOf(name)}`);
   const found = value.entries.get(name);
   if (found !== undefined) return found;
   if (value.kind === "map") {

@@ -2,7 +2,7 @@ import type { TemplateBudget } from "./budget.ts";
 import { type Bytes, characterOf, charactersOf, hex, isAscii } from "./bytes.ts";
 import { invalid } from "./errors.ts";
 import { quote } from "./quoting.ts";
-import { type CompositeValue, isGroup, isInteger, typeOf, type Value } from "./values.ts";
+import { type CompositeValue, isComposite, isInteger, typeOf, type Value } from "./values.ts";
 
 /** One `%` of a format, e.g. `%-8.3[2]s`. */
 interface Directive {
@@ -109,7 +109,7 @@ function format(value: Value, directive: Directive, budget: TemplateBudget): Byt
   const { verb, width, precision } = directive;
   budget.step();
   budget.copy(width + (precision ?? 0));
-  if (isGroup(value)) return formatGroup(value, directive, budget);
+  if (isComposite(value)) return formatComposite(value, directive, budget);
   if (typeof value === "string") {
     if (width === 0 && precision === undefined && "vs".includes(verb)) {
       budget.copy(value.length);
@@ -129,12 +129,12 @@ function format(value: Value, directive: Directive, budget: TemplateBudget): Byt
 
 function withType(value: Value, directive: Directive, budget: TemplateBudget): Bytes {
   if (value === null) return "<nil>";
-  if (isGroup(value)) throw invalid("printf has more arguments than directives");
+  if (isComposite(value)) throw invalid("printf has more arguments than directives");
   const verb = isInteger(value) ? "d" : "v";
   return `${typeOf(value)}=${format(value, { ...directive, verb }, budget)}`;
 }
 
-function formatGroup(
+function formatComposite(
   { kind, entries }: CompositeValue,
   directive: Directive,
   budget: TemplateBudget,

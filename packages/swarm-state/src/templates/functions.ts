@@ -3,7 +3,7 @@ import type { Bytes } from "./bytes.ts";
 import { invalid, TemplateError } from "./errors.ts";
 import { print, printf } from "./format.ts";
 import { escapeHtml, escapeJs, escapeQuery } from "./quoting.ts";
-import { isGroup, isInteger, isTrue, shown, typeOf, type Value } from "./values.ts";
+import { isComposite, isInteger, isTrue, printableValue, typeOf, type Value } from "./values.ts";
 
 export interface TemplateFunction {
   /** The fewest and the most arguments. */
@@ -64,7 +64,7 @@ function comparison(test: (a: Value, b: Value) => boolean): TemplateFunction {
 
 function escaping(escape: (bytes: Bytes) => Bytes): TemplateFunction {
   const call = (values: readonly Value[], budget: TemplateBudget): Bytes => {
-    const text = print(values.map(shown), budget);
+    const text = print(values.map(printableValue), budget);
     budget.scan(text.length);
     return escape(text);
   };
@@ -73,7 +73,7 @@ function escaping(escape: (bytes: Bytes) => Bytes): TemplateFunction {
 
 function isEqual(a: Value, b: Value): boolean {
   if (isInteger(a) && isInteger(b)) return BigInt(a) === BigInt(b);
-  if (a === null || b === null || (typeof a === typeof b && !isGroup(a))) return a === b;
+  if (a === null || b === null || (typeof a === typeof b && !isComposite(a))) return a === b;
   throw notComparable(a, b);
 }
 
@@ -90,13 +90,13 @@ function notComparable(a: Value, b: Value): TemplateError {
 }
 
 function lengthOf(value: Value): number {
-  return isGroup(value) && value.kind === "map" ? value.entries.size : stringOf(value).length;
+  return isComposite(value) && value.kind === "map" ? value.entries.size : stringOf(value).length;
 }
 
 function index([first = null, ...keys]: readonly Value[]): Value {
   if (first === null) throw invalid("cannot index nil");
   return keys.reduce<Value>((item, key) => {
-    if (isGroup(item) && item.kind === "map") return item.entries.get(stringOf(key)) ?? "";
+    if (isComposite(item) && item.kind === "map") return item.entries.get(stringOf(key)) ?? "";
     const bytes = stringOf(item);
     return bytes.charCodeAt(positionOf(key, bytes.length - 1));
   }, first);

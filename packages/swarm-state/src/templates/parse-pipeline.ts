@@ -58,20 +58,20 @@ const CONSTANTS: ReadonlyMap<string, Value> = new Map([
 ]);
 
 /** Reads up to the end of the action or parenthesis. Only `range` has two variables. @throws TemplateError */
-export function parsePipeline(parsing: ParserState, variablesMax = 1): Pipeline {
-  const { scanner } = parsing;
-  parsing.budget.step();
+export function parsePipeline(state: ParserState, variablesMax = 1): Pipeline {
+  const { scanner } = state;
+  state.budget.step();
   scanner.skipSpace();
   const declaration = scanner.take(VARIABLES) ?? "";
   const variables = declaration.match(/\$[\w\x80-\xff]*/g) ?? [];
   if (variables.length > variablesMax) throw invalid("only range has two variables");
   const isAssignment = !declaration.endsWith(":=");
-  if (!isAssignment && parsing.variables.push(...variables) > TEMPLATE_VARIABLES_MAX) {
+  if (!isAssignment && state.variables.push(...variables) > TEMPLATE_VARIABLES_MAX) {
     throw new TemplateError("too-large", `templates may have ${TEMPLATE_VARIABLES_MAX} variables`);
   }
-  for (const name of variables) requireVariable(parsing, name);
+  for (const name of variables) requireVariable(state, name);
   const commands: Command[] = [];
-  do commands.push(parseCommand(parsing, commands.length > 0));
+  do commands.push(parseCommand(state, commands.length > 0));
   while (scanner.take(PIPE) !== undefined && hasOperand(scanner));
   return { variables, isAssignment, commands };
 }
@@ -83,14 +83,14 @@ function hasOperand(scanner: Scanner): boolean {
   return !scanner.sees(CLOSE) && !scanner.sees(PIPE);
 }
 
-function parseCommand(parsing: ParserState, isPiped: boolean): Command {
-  const { scanner } = parsing;
+function parseCommand(state: ParserState, isPiped: boolean): Command {
+  const { scanner } = state;
   if (!hasOperand(scanner)) throw invalid("a value is missing");
-  const head = parseOperand(parsing);
+  const head = parseOperand(state);
   const args: Operand[] = [];
   for (let end = scanner.offset; hasOperand(scanner); end = scanner.offset) {
     if (scanner.offset === end) throw scanner.unexpected();
-    args.push(parseOperand(parsing));
+    args.push(parseOperand(state));
   }
   const count = args.length + Number(isPiped);
   const { term, fields } = head;
@@ -99,17 +99,17 @@ function parseCommand(parsing: ParserState, isPiped: boolean): Command {
     if (count < min || count > max) throw invalid(`wrong number of arguments for ${term.name}`);
     const first = args[0]?.term;
     if (term.name === "printf" && first?.kind === "literal" && typeof first.value === "string") {
-      parseFormat(first.value, parsing.budget);
+      parseFormat(first.value, state.budget);
     }
   } else if (count > 0) throw invalid("only a function takes arguments");
   else if (term.kind === "literal" && term.value === null) throw invalid("nil is not a command");
   return { head, args };
 }
 
-function parseOperand(parsing: ParserState): Operand {
-  const { scanner, budget } = parsing;
+function parseOperand(state: ParserState): Operand {
+  const { scanner, budget } = state;
   budget.step();
-  const term = parseTerm(parsing);
+  const term = parseTerm(state);
   const fields: Bytes[] = [];
   if (term.kind === "literal") return { term, fields };
   if (term.kind === "dot" && !scanner.sees(FIELD)) {
@@ -124,18 +124,18 @@ function parseOperand(parsing: ParserState): Operand {
 }
 
 /** Parses a term. A leading dot is not consumed, because it may start a field. */
-function parseTerm(parsing: ParserState): Term {
-  const { scanner, budget, functions } = parsing;
+function parseTerm(state: ParserState): Term {
+  const { scanner, budget, functions } = state;
   const value = scanner.literal();
   if (value !== undefined) return { kind: "literal", value };
   if (scanner.sees(DOT)) return { kind: "dot" };
   if (scanner.take(OPEN) !== undefined) {
-    const pipeline = budget.nested(() => parsePipeline(parsing));
+    const pipeline = budget.nested(() => parsePipeline(state));
     if (scanner.take(CLOSE) === undefined) throw invalid("a parenthesis is not closed");
     return { kind: "pipeline", pipeline };
   }
   const variable = scanner.take(VARIABLE);
-  if (variable !== undefined) return { kind: "variable", name: requireVariable(parsing, variable) };
+  if (variable !== undefined) return { kind: "variable", name: requireVariable(state, variable) };
   const name = scanner.take(NAME);
   if (name === undefined) throw scanner.unexpected();
   const constant = CONSTANTS.get(name);

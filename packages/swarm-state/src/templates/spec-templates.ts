@@ -88,7 +88,7 @@ export function withTemplates(spec: ServiceSpec, before?: ServiceSpec): ServiceS
   const templates = [...new Set(texts)].filter(
     (text) => !wrong.has(text) && !hasOnlyPlaceholders(text),
   );
-  return listing(bare, templates.sort());
+  return withTemplateList(bare, templates.sort());
 }
 
 /** Explains, for each string in a stored spec whose double braces are treated literally, why it is not a valid template. */
@@ -108,7 +108,7 @@ function tryAsTemplates(
   texts: readonly string[],
   tolerates: (error: TemplateError) => boolean,
 ): Map<string, string> {
-  const task = sampleTaskOf(listing(spec, texts));
+  const task = sampleTaskOf(withTemplateList(spec, texts));
   const messages = new Map<string, string>();
   const attempt = (text: string, run: () => string): void => {
     try {
@@ -124,7 +124,7 @@ function tryAsTemplates(
   return messages;
 }
 
-function listing(spec: ServiceSpec, templates: readonly string[]): ServiceSpec {
+function withTemplateList(spec: ServiceSpec, templates: readonly string[]): ServiceSpec {
   if (templates.length === 0) return spec;
   return { ...spec, task: { ...spec.task, container: { ...spec.task.container, templates } } };
 }

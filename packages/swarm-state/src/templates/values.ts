@@ -9,7 +9,7 @@ export interface CompositeValue {
   readonly entries: ReadonlyMap<Bytes, Value>;
 }
 
-export function isGroup(value: Value): value is CompositeValue {
+export function isComposite(value: Value): value is CompositeValue {
   return typeof value === "object" && value !== null;
 }
 
@@ -18,7 +18,7 @@ export function isInteger(value: Value): value is bigint | number {
 }
 
 export function isTrue(value: Value): boolean {
-  return isGroup(value) ? value.entries.size > 0 : Boolean(value);
+  return isComposite(value) ? value.entries.size > 0 : Boolean(value);
 }
 
 /** Go's name of the type, or the kind of a composite value. */
@@ -31,7 +31,7 @@ export function typeOf(value: Value): string {
 }
 
 /** What an action prints for a value. It differs from `print` for nil and for pointers. */
-export function shown(value: Value): Value {
+export function printableValue(value: Value): Value {
   if (value === null) return "<no value>";
-  return isGroup(value) && value.kind === "pointer" ? { ...value, kind: "struct" } : value;
+  return isComposite(value) && value.kind === "pointer" ? { ...value, kind: "struct" } : value;
 }

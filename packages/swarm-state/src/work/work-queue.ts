@@ -5,7 +5,7 @@ import { backoffMs, type BackoffRange } from "./backoff.ts";
 import type { QueuePosition, Reconciler } from "./reconciler.ts";
 
 const DEFAULT_RETRY: BackoffRange = { minMs: 1_000, maxMs: 10_000 };
-const DEFAULT_PLACE: QueuePosition = { lane: "", rank: 0 };
+const DEFAULT_POSITION: QueuePosition = { lane: "", rank: 0 };
 
 /** The maximum timer delay: one hour, well below JavaScript's limit of 2³¹ ms. A key that is due later runs early. */
 const TIMER_MS_MAX = 3_600_000;
@@ -173,10 +173,11 @@ export class WorkQueue {
   }
 
   #enqueue(key: string): void {
-    const place = this.#reconciler.placeOf?.(key, this.#options.store.view()) ?? DEFAULT_PLACE;
-    const lane = this.#lanes.get(place.lane) ?? { waiting: [], workers: 0 };
-    this.#lanes.set(place.lane, lane);
-    this.#waiting.set(key, (lane.waiting[place.rank] ??= new Set()).add(key));
+    const position =
+      this.#reconciler.placeOf?.(key, this.#options.store.view()) ?? DEFAULT_POSITION;
+    const lane = this.#lanes.get(position.lane) ?? { waiting: [], workers: 0 };
+    this.#lanes.set(position.lane, lane);
+    this.#waiting.set(key, (lane.waiting[position.rank] ??= new Set()).add(key));
   }
 
   /** Runs one key of the lane after the other, until none waits. */

@@ -128,10 +128,10 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     this.#socket.end();
     // Reads and drops further data, because the end of the stream comes after it.
     this.#socket.resume();
-    this.#closeTimer = setTimeout(() => this.#cutClose(), this.#settings.closeTimeoutMs);
+    this.#closeTimer = setTimeout(() => this.#onCloseTimeout(), this.#settings.closeTimeoutMs);
   }
 
-  #cutClose(): void {
+  #onCloseTimeout(): void {
     if (this.#socket.finished) {
       this.#socket.destroy(undefined);
       return;
@@ -161,14 +161,14 @@ export class NodeConnection implements Connection, FramedSocketHandler {
     const silentMs = performance.now() - this.#socket.lastReceivedMs;
     if (silentMs >= idleTimeoutMs) {
       // This process may have been suspended: first handle data that has arrived meanwhile.
-      setImmediate(() => this.#cutIfSilent());
+      setImmediate(() => this.#failIfIdle());
     } else if (silentMs >= (idleTimeoutMs >= 3 * idlePingMs ? idlePingMs : idlePingMs / 2)) {
       // Ping after one full interval, if two more remain for the response; heartbeats at that interval then need no pings. Ping even if frames are queued, because a peer that receives them regularly has no reason to send anything.
       this.#socket.write(FrameKind.ping, empty);
     }
   }
 
-  #cutIfSilent(): void {
+  #failIfIdle(): void {
     const limit = this.#settings.idleTimeoutMs;
     if (this.#state !== "open" || this.#socket.paused) return;
     if (performance.now() - this.#socket.lastReceivedMs < limit) return;

@@ -15,14 +15,14 @@ import type { CreateConnection, DialLayer } from "./socket-layer.ts";
 /** Connects and performs the handshakes. If anything fails, the socket is destroyed before this rejects. */
 export async function dialNode<C extends NodeConnection>(
   to: Address,
-  wire: DialLayer<C>,
+  layer: DialLayer<C>,
   settings: NodeSettings,
   options: DialOptions,
 ): Promise<C> {
   const { protocol, signal } = options;
-  if (signal?.aborted === true) throw aborted(signal, to);
+  if (signal?.aborted === true) throw abortError(signal, to);
   const connected = withResolvers<undefined>();
-  const socket = wire.connect({
+  const socket = layer.connect({
     host: to.host,
     port: to.port,
     noDelay: true,
@@ -43,22 +43,22 @@ export async function dialNode<C extends NodeConnection>(
         ),
     },
   });
-  const release = onAbort(signal, () => framed.destroy(aborted(signal, to)));
-  const cutAfter = (limit: number): NodeJS.Timeout =>
+  const release = onAbort(signal, () => framed.destroy(abortError(signal, to)));
+  const destroyAfter = (limit: number): NodeJS.Timeout =>
     setTimeout(() => framed.destroy(connectTimeout(to, limit)), limit);
-  let timer = cutAfter(settings.connectTimeoutMs);
-  const { security } = wire;
+  let timer = destroyAfter(settings.connectTimeoutMs);
+  const { security } = layer;
   if (security !== undefined) {
     socket.once("connect", () => {
       clearTimeout(timer);
-      timer = cutAfter(security.timeoutMs);
+      timer = destroyAfter(security.timeoutMs);
     });
   }
   socket.once(security?.event ?? "connect", () => connected.resolve(undefined));
   try {
     await connected.promise;
     clearTimeout(timer);
-    return await performHandshake(framed, settings, protocol, identify(framed, socket, wire));
+    return await performHandshake(framed, settings, protocol, identify(framed, socket, layer));
   } finally {
     clearTimeout(timer);
     release();
@@ -69,17 +69,17 @@ export async function dialNode<C extends NodeConnection>(
 function identify<C extends NodeConnection>(
   framed: FramedSocket,
   socket: Socket,
-  wire: DialLayer<C>,
+  layer: DialLayer<C>,
 ): CreateConnection<C> {
   try {
-    return wire.identify(socket, framed.remote);
+    return layer.identify(socket, framed.remote);
   } catch (error) {
     framed.destroy(isTransportError(error) ? error : undefined);
     throw error;
   }
 }
 
-function aborted(signal: AbortSignal | undefined, address: Address): TransportError {
+function abortError(signal: AbortSignal | undefined, address: Address): TransportError {
   const cause: unknown = signal?.reason;
   // The shutdown of the transport also arrives here.
   return isTransportError(cause) && cause.code === "closed" ? cause : dialAborted(signal, address);

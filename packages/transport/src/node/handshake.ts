@@ -68,7 +68,7 @@ export function performHandshake<C extends NodeConnection>(
 }
 
 /** Waits for the hello frame and answers it. Until then, the socket's frame limit must be 0. */
-export function receive<C extends NodeConnection>(
+export function acceptHandshake<C extends NodeConnection>(
   socket: FramedSocket,
   settings: NodeSettings,
   frameBytesMax: number,

@@ -7,7 +7,7 @@ import { requireType } from "../internal/argument-checks.ts";
 import type { Listener } from "../transport.ts";
 import type { NodeConnection } from "./connection.ts";
 import { FramedSocket } from "./framed-socket.ts";
-import { receive } from "./handshake.ts";
+import { acceptHandshake } from "./handshake.ts";
 import { unmapHost } from "./mapped-address.ts";
 import type { NodeSettings } from "./options.ts";
 import { openTcpPort, type SocketReceiver, type TcpPort } from "./tcp-port.ts";
@@ -32,11 +32,11 @@ export interface ListenerHost<C extends NodeConnection> {
 /** Listens on TCP. Resolves with the actual port. */
 export async function listenNode<C extends NodeConnection>(
   host: ListenerHost<C>,
-  wire: ListenLayer<C>,
+  layer: ListenLayer<C>,
   options: ListenOptionsOf<C>,
 ): Promise<Listener> {
   requireType(options.onConnection, "onConnection", "function");
-  const listener = new NodeListener(host, wire, options);
+  const listener = new NodeListener(host, layer, options);
   await listener.start();
   return listener;
 }
@@ -46,7 +46,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
   address: Address;
 
   readonly #host: ListenerHost<C>;
-  readonly #wire: ListenLayer<C>;
+  readonly #layer: ListenLayer<C>;
   readonly #onConnection: (connection: C) => void;
   readonly #frameBytesMax: number;
   readonly #pending = new FairQueue<Socket>();
@@ -54,9 +54,9 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
   #port: TcpPort | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(host: ListenerHost<C>, wire: ListenLayer<C>, options: ListenOptionsOf<C>) {
+  constructor(host: ListenerHost<C>, layer: ListenLayer<C>, options: ListenOptionsOf<C>) {
     this.#host = host;
-    this.#wire = wire;
+    this.#layer = layer;
     this.#onConnection = options.onConnection;
     const { frameBytesMax } = host.settings.limits;
     this.#frameBytesMax = Math.min(options.frameBytesMax ?? frameBytesMax, frameBytesMax);
@@ -67,7 +67,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
     const { sharedPorts } = this.#host.settings;
     this.#port = await (sharedPorts === undefined
       ? openTcpPort(this.address, this)
-      : sharedPorts.open(this.#wire.kind, this.address, this));
+      : sharedPorts.open(this.#layer.kind, this.address, this));
     this.address = this.#port.address;
   }
 
@@ -132,7 +132,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
 
   async #receive(socket: Socket): Promise<C> {
     const remote = { host: unmapHost(socket.remoteAddress ?? ""), port: socket.remotePort ?? 0 };
-    const secured = (await this.#wire.secure?.(socket)) ?? socket;
+    const secured = (await this.#layer.secure?.(socket)) ?? socket;
     const framed = new FramedSocket(secured, {
       // No application frame is allowed before the hello frame.
       frameBytesMax: 0,
@@ -141,7 +141,7 @@ class NodeListener<C extends NodeConnection> implements Listener, SocketReceiver
     });
     // A shared port has paused it.
     framed.resume();
-    const create = this.#wire.identify(secured);
-    return receive(framed, this.#host.settings, this.#frameBytesMax, create);
+    const create = this.#layer.identify(secured);
+    return acceptHandshake(framed, this.#host.settings, this.#frameBytesMax, create);
   }
 }

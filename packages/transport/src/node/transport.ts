@@ -60,11 +60,11 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   readonly #connections = new Set<C>();
   readonly #listeners = new Set<Listener | DatagramSocket>();
   readonly #shutdown = new AbortController();
-  readonly #wire: SocketLayer<C>;
+  readonly #layer: SocketLayer<C>;
 
-  constructor(settings: NodeSettings, wire: SocketLayer<C>) {
+  constructor(settings: NodeSettings, layer: SocketLayer<C>) {
     this.settings = settings;
-    this.#wire = wire;
+    this.#layer = layer;
     // Each dial in progress listens to this signal, and Node 20 warns of a leak above ten listeners.
     setMaxListeners(0, this.#shutdown.signal);
   }
@@ -73,15 +73,15 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
     checkAddress(to, 1);
     checkProtocolName(options.protocol);
     this.#checkOpen();
-    const over = new AbortController();
+    const controller = new AbortController();
     // `AbortSignal.any` leaks memory in each call on Node 20.
     const releases = [this.#shutdown.signal, options.signal].map((signal) =>
-      onAbort(signal, () => over.abort(signal?.reason)),
+      onAbort(signal, () => controller.abort(signal?.reason)),
     );
     try {
-      const connection = await dialNode(to, this.#wire.dialer(options), this.settings, {
+      const connection = await dialNode(to, this.#layer.dialer(options), this.settings, {
         ...options,
-        signal: over.signal,
+        signal: controller.signal,
       });
       this.adopt(connection);
       return connection;
@@ -93,7 +93,7 @@ export class TcpUdpTransport<C extends NodeConnection> implements NodeTransport 
   async listen(options: ListenOptionsOf<C>): Promise<Listener> {
     checkAddress(options.address, 0);
     this.#checkOpen();
-    return this.#keep(await listenNode(this, this.#wire.listener(options), options));
+    return this.#keep(await listenNode(this, this.#layer.listener(options), options));
   }
 
   async bind(options: BindOptions): Promise<DatagramSocket> {

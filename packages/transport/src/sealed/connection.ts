@@ -60,7 +60,7 @@ export class SealedConnection implements Connection {
 
   destroy(reason?: TransportError): void {
     if (this.#state === "gone") return;
-    this.#cut(reason ?? new TransportError("aborted", "the connection was destroyed locally"));
+    this.#abort(reason ?? new TransportError("aborted", "the connection was destroyed locally"));
     this.frames.discard(this.#reason);
   }
 
@@ -93,7 +93,7 @@ export class SealedConnection implements Connection {
       // If the inner connection broke, its `closed` has the reason. Any other error must not look like a graceful
       // close.
       if (!isTransportError(error))
-        this.#cut(new TransportError("broken", "reading failed", { cause: error }));
+        this.#abort(new TransportError("broken", "reading failed", { cause: error }));
     }
   }
 
@@ -106,7 +106,7 @@ export class SealedConnection implements Connection {
       const isRefused =
         isTransportError(error) &&
         (error.code === "frame-too-large" || error.code === "queue-full");
-      if (isRefused) this.#cut(error);
+      if (isRefused) this.#abort(error);
       throw error;
     }
   }
@@ -120,7 +120,7 @@ export class SealedConnection implements Connection {
       this.frames.finish();
       void this.#inner.connection.close();
     } else if (frames === undefined) {
-      this.#cut(
+      this.#abort(
         new TransportError(
           "unauthenticated",
           "a record could not be decrypted: it was modified, repeated or lost",
@@ -145,7 +145,7 @@ export class SealedConnection implements Connection {
   async #sayGoodbye(): Promise<void> {
     const { connection } = this.#inner;
     const timer = setTimeout(() => {
-      this.#cut(new TransportError("timeout", "queued frames could not be sent in time"));
+      this.#abort(new TransportError("timeout", "queued frames could not be sent in time"));
     }, this.#settings.closeTimeoutMs);
     try {
       await this.#outbox.flushed();
@@ -158,7 +158,7 @@ export class SealedConnection implements Connection {
     await connection.close();
   }
 
-  #cut(reason: TransportError): void {
+  #abort(reason: TransportError): void {
     this.#reason ??= reason;
     this.#state = "closing";
     this.#outbox.fail(this.#reason);

@@ -61,10 +61,10 @@ export function createSealedTransport(
   options: SealedTransportOptions,
 ): SealedTransport {
   requireMethods(inner, "inner", ["dial", "listen", "close"]);
-  return new Sealed(inner, resolveKeys(options), resolveSealedOptions(options));
+  return new SealingTransport(inner, resolveKeys(options), resolveSealedOptions(options));
 }
 
-class Sealed implements SealedTransport {
+class SealingTransport implements SealedTransport {
   readonly #inner: Transport;
   readonly #settings: SealedSettings;
   readonly #connections = new Set<SealedConnection>();

@@ -34,7 +34,7 @@ const identityBrand = Symbol.for("@waggle/swarm-identity.IdentityError");
 const PEER_CODES = ["bad-certificate", "untrusted", "expired", "not-yet-valid", "wrong-peer"];
 
 /** Calls `authorize`. An error, `false` or a promise refuses the peer; otherwise an async callback would accept all peers. */
-export function keyIdOf(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
+export function runAuthorize(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
   const result: unknown = authorize(peer, protocol);
   if (typeof result === "string") return result;
   if (result instanceof Error) throw result;

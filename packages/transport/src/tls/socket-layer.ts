@@ -15,7 +15,7 @@ import { ALPN_NAME, TlsAcceptor } from "./acceptor.ts";
 import { TlsNodeConnection } from "./connection.ts";
 import type { ResolvedCredentials } from "./credentials.ts";
 import type { TlsDialOptions, TlsListenOptions, TlsSettings } from "./options.ts";
-import { type AuthorizePeer, keyIdOf, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
+import { type AuthorizePeer, runAuthorize, readPeer, refusalOf, type TlsPeer } from "./peer.ts";
 
 /** TLS between TCP and frames. */
 export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
@@ -99,7 +99,7 @@ export class TlsSocketLayer implements SocketLayer<TlsNodeConnection> {
 
 function authorizeDialer(authorize: AuthorizePeer, peer: TlsPeer, protocol: string): string {
   try {
-    return keyIdOf(authorize, peer, protocol);
+    return runAuthorize(authorize, peer, protocol);
   } catch (error) {
     const refusal = refusalOf(error);
     // Only refusals are explained to the dialer, so report other errors locally.
@@ -116,7 +116,7 @@ function authorizeListener(
   address: Address,
 ): string {
   try {
-    return keyIdOf(authorize, peer, protocol);
+    return runAuthorize(authorize, peer, protocol);
   } catch (error) {
     const refusal = refusalOf(error);
     const reason = isTransportError(refusal) ? refusal.reason : undefined;

@@ -33,8 +33,8 @@ export interface TlsTransport extends Transport {
 export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
   const settings = resolveTlsOptions(options);
   const initial = resolveCredentials(options.credentials);
-  const wire = new TlsSocketLayer(settings, initial, options.authorize ?? requireValidCertificate);
-  const streams = new TcpUdpTransport(settings.node, wire);
+  const layer = new TlsSocketLayer(settings, initial, options.authorize ?? requireValidCertificate);
+  const streams = new TcpUdpTransport(settings.node, layer);
   const { datagrams } = options;
   if (datagrams) requireMethods(datagrams, "datagrams", ["bind", "close"]);
   return {
@@ -45,7 +45,7 @@ export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
       return streams.dial(to, call);
     },
     async listen(call) {
-      if (!wire.credentials.hasCertificate) {
+      if (!layer.credentials.hasCertificate) {
         throw invalid("a TLS listener needs a certificate");
       }
       return streams.listen(call);
@@ -61,10 +61,10 @@ export function createTlsTransport(options: TlsTransportOptions): TlsTransport {
     },
     setCredentials(credentials) {
       const resolved = resolveCredentials(credentials);
-      if (wire.credentials.hasCertificate && !resolved.hasCertificate) {
+      if (layer.credentials.hasCertificate && !resolved.hasCertificate) {
         throw invalid("a certificate can be replaced, but not removed: create another transport");
       }
-      wire.credentials = resolved;
+      layer.credentials = resolved;
     },
     stats() {
       const { connections, pendingHandshakes, connectionsRefused, handshakesFailed } =

@@ -80,7 +80,7 @@ test("a stalling partition holds frames, and a close, until it heals", async () 
     arrived = true;
     return byte;
   });
-  for (let turn = 0; turn < 20; turn++) await Promise.resolve();
+  for (let microtask = 0; microtask < 20; microtask++) await Promise.resolve();
   expect(arrived).toBe(false);
   network.heal();
   expect([await first, await nextByte(far), await nextByte(far)]).toEqual([1, 2, undefined]);
@@ -105,7 +105,7 @@ test("latency delays on the clock that is given, and streams keep their order wh
     for await (const frame of far.frames) seen.push(frame[0]!);
   })();
   const settle = async (): Promise<void> => {
-    for (let turn = 0; turn < 20; turn++) await Promise.resolve();
+    for (let microtask = 0; microtask < 20; microtask++) await Promise.resolve();
   };
   timers.advance(29);
   await settle();

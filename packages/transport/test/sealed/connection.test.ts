@@ -31,7 +31,7 @@ async function narrowPair(): Promise<{ near: Connection; far: Connection }> {
   return { near, far: await accepted.promise };
 }
 
-const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+const nextIteration = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test("unread frames slow their sender down, and none is lost", async () => {
   const { near, far } = await narrowPair();
@@ -41,7 +41,7 @@ test("unread frames slow their sender down, and none is lost", async () => {
     for (; sent < 100; sent += 1) await near.send(new Uint8Array(frameBytes).fill(sent));
   })();
   // Everything happens in microtasks here: no progress for a few event-loop iterations means a stall.
-  for (let n = 0; n < 20; n += 1) await turn();
+  for (let n = 0; n < 20; n += 1) await nextIteration();
   // Ten frames or 100 KB in each of two queues, 64 KB on the way, and what one record may add.
   expect(sent).toBeLessThan(30);
   const frames = far.frames[Symbol.asyncIterator]();
@@ -56,7 +56,7 @@ test("a broken connection is reported also with unread frames, which can still b
   for (let n = 0; n < 15; n += 1) await near.send(Uint8Array.of(n));
   let isClosed = false;
   void far.closed.then(() => (isClosed = true));
-  for (let n = 0; n < 20; n += 1) await turn();
+  for (let n = 0; n < 20; n += 1) await nextIteration();
   expect(isClosed).toBe(false);
   near.destroy();
   await eventually(() => isClosed).toBe(true);

@@ -7,7 +7,7 @@ import { untilRestoredServicesRun } from "./restore-tasks.ts";
 import { advertiseOption, availabilityOption, listenOption } from "./swarm.ts";
 import { maxPauseOption } from "./volume-export.ts";
 
-function ofAll(flags: string, description: string): Option {
+function optionImplyingAll(flags: string, description: string): Option {
   return new Option(flags, `with --all: ${description}`).implies({ all: true });
 }
 
@@ -25,15 +25,19 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
       "--all",
       "include images, bundles and all pinned volumes; fails if a volume cannot be copied",
     )
-    .addOption(ofAll("--exclude <volume>", "exclude this volume").argParser(collect))
+    .addOption(optionImplyingAll("--exclude <volume>", "exclude this volume").argParser(collect))
     .addOption(
-      ofAll("--as-is <volume>", "copy this volume live, while its files may change").argParser(
-        collect,
-      ),
+      optionImplyingAll(
+        "--as-is <volume>",
+        "copy this volume live, while its files may change",
+      ).argParser(collect),
     )
     .addOption(maxPauseOption().implies({ all: true }))
     .addOption(
-      ofAll("--no-encrypt-data", "encrypt only the state, so that restic can deduplicate the rest"),
+      optionImplyingAll(
+        "--no-encrypt-data",
+        "encrypt only the state, so that restic can deduplicate the rest",
+      ),
     )
     .clientAction(async (client, file: string, options: SaveOptions) => {
       const { saveBackup } = await import("../../backup.ts");
@@ -68,8 +72,8 @@ export function addBackupCommands(program: CliCommand, io: CliIo): void {
     .flag("--dry-run", "only check the file and the key, and print what would be restored")
     .formatOption()
     .clientAction(async (client, file: string, options: RestoreOptions) => {
-      const { sendBackup } = await import("../../backup.ts");
-      const restored = await sendBackup(client, { ...options, file }, io);
+      const { restoreFromBackupFile } = await import("../../backup.ts");
+      const restored = await restoreFromBackupFile(client, { ...options, file }, io);
       if (options.dryRun) return;
       await untilRestoredServicesRun(client, restored, options, io).catch(
         explainInterrupt(

@@ -30,7 +30,7 @@ export async function confirmVolumeRemoval(
   names: readonly string[],
   question = "Delete this data?",
 ): Promise<boolean> {
-  const volumes = await measuredVolumes(promptContext);
+  const volumes = await listVolumesWithSizes(promptContext);
   const lines = volumes
     .filter(({ Name }) => names.includes(Name) && !isPath(Name))
     .flatMap((volume) => [...copyLines(volume), ...standbyLines(volume), ...earlierLines(volume)]);
@@ -47,7 +47,7 @@ export async function confirmCopyRemoval(
 ): Promise<void> {
   if (!shouldPrompt(promptContext)) return;
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
-  const lines = (await measuredVolumes(promptContext))
+  const lines = (await listVolumesWithSizes(promptContext))
     // The managers refuse to delete the current data in this way.
     .filter(({ Name, Node }) => names.includes(Name) && Node?.ID !== nodeId)
     .flatMap((volume) => copyLines(volume, nodeId));
@@ -66,7 +66,7 @@ export async function confirmReplacingMove(
 ): Promise<void> {
   if (!shouldPrompt(promptContext)) return;
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
-  const volumes = await measuredVolumes(promptContext);
+  const volumes = await listVolumesWithSizes(promptContext);
   const group = volumes.find(({ Name }) => Name === name)?.Group;
   const lines = volumes
     .filter(({ Name, Group }) => Name === name || (group !== undefined && Group === group))
@@ -88,7 +88,7 @@ export async function confirmReplacingImport(
   if (!shouldPrompt(promptContext)) return;
   const target =
     node === undefined || node === "" ? undefined : await promptContext.client.nodes.inspect(node);
-  const lines = (await measuredVolumes(promptContext))
+  const lines = (await listVolumesWithSizes(promptContext))
     .filter(({ Name }) => Name === name)
     .flatMap((volume) => copyLines(volume, target?.ID ?? volume.Node?.ID));
   await confirm(promptContext, {
@@ -105,7 +105,7 @@ export async function confirmNodeRemoval(
 ): Promise<void> {
   if (!shouldPrompt(promptContext)) return;
   const { ID: nodeId } = await promptContext.client.nodes.inspect(node);
-  const volumes = await measuredVolumes(promptContext).catch(emptyIfUnsupported);
+  const volumes = await listVolumesWithSizes(promptContext).catch(emptyIfUnsupported);
   const lines = volumes.flatMap((volume) => {
     if (volume.Node?.ID === nodeId)
       return [
@@ -153,7 +153,9 @@ async function confirm(
 }
 
 /** Lists volumes with their sizes. Measuring is slow, so the list is empty if the command will not prompt. */
-async function measuredVolumes(promptContext: PromptContext): Promise<readonly PinnedVolumeJson[]> {
+async function listVolumesWithSizes(
+  promptContext: PromptContext,
+): Promise<readonly PinnedVolumeJson[]> {
   return shouldPrompt(promptContext)
     ? promptContext.client.volumes.list({ all: true, size: true })
     : [];

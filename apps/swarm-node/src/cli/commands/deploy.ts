@@ -2,7 +2,7 @@ import type { JsonReport } from "../../deploy/json-report.ts";
 import type { DeployFlags } from "../../deploy/run.ts";
 import type { CliIo, FormatOptions } from "../../io/cli-io.ts";
 import { type CliCommand, withClient } from "../context.ts";
-import { addReadingOptions, loadOptions } from "../project.ts";
+import { addProjectLoadOptions, loadOptions } from "../project.ts";
 import { duration } from "../service-options/values.ts";
 
 /** `deploy` */
@@ -12,7 +12,7 @@ export function addDeployCommand(program: CliCommand, io: CliIo): void {
     "build and deploy the Compose project. Builds the images, uploads them to the swarm," +
       " shows a plan, and applies it. Exits with 0 if all services are healthy",
   );
-  addReadingOptions(deploy);
+  addProjectLoadOptions(deploy);
   withApplyOptions(deploy)
     .option(
       "-m, --message <text>",

@@ -103,10 +103,10 @@ async function checkSwarmNetwork(
   first?: string,
   second?: string,
 ): Promise<Finding[]> {
-  const idOf = async (name: string): Promise<string> => (await findNode(client, name)).ID;
+  const findNodeId = async (name: string): Promise<string> => (await findNode(client, name)).ID;
   const all = async (): Promise<string[]> => (await client.nodes.list()).map(({ ID }) => ID);
-  const ends = second === undefined ? await all() : [await idOf(second)];
-  const from = await idOf(first ?? "self");
+  const ends = second === undefined ? await all() : [await findNodeId(second)];
+  const from = await findNodeId(first ?? "self");
   const others = ends.filter((id) => id !== from);
   const results = await mapLimited(
     others.length === 0 ? [from] : others,

@@ -50,7 +50,7 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     .flag("-f, --force", "update even if an application cluster on the machine is missing a member")
     .addOption(nodeArchiveOption())
     .action((names: string[], _options: unknown, command: Command) =>
-      change(command, io, ({ updateMachines }, options, session) =>
+      runMachineOperation(command, io, ({ updateMachines }, options, session) =>
         updateMachines(names, options, session),
       ),
     );
@@ -67,7 +67,7 @@ export function addMachineCommands(program: CliCommand, io: CliIo): void {
     )
     .flag("-y, --yes", YES_OPTION_HELP)
     .action((name: string, { yes }: { readonly yes: boolean }, command: Command) =>
-      change(command, io, ({ removeMachine }, options, session) =>
+      runMachineOperation(command, io, ({ removeMachine }, options, session) =>
         removeMachine(
           name,
           {
@@ -119,7 +119,7 @@ function addAddCommand(group: CliCommand, io: CliIo): void {
       if (address.socket !== undefined)
         throw new InvalidArgumentError("the node gets the usual socket: leave out the path.");
       const { current, all } = readContexts(io.env);
-      await change(command, io, async ({ addMachine }, options, session) => {
+      await runMachineOperation(command, io, async ({ addMachine }, options, session) => {
         const context = readContextName(session.context);
         const isNew = current !== context || !all.some(({ name }) => name === context);
         const onContext = isNew ? () => io.out(describeUse(context, io)) : undefined;
@@ -136,7 +136,7 @@ function nodeArchiveOption(): Option {
 }
 
 function addHiddenCommands(group: CliCommand, io: CliIo): void {
-  const answer = async (work: () => Promise<unknown>): Promise<void> => {
+  const printResult = async (work: () => Promise<unknown>): Promise<void> => {
     // Import this before the work, because `uninstall` deletes this program's files.
     const { LINE_MARK } = await import("@waggle/machines");
     io.out(`\n${LINE_MARK}result ${JSON.stringify(await work())}\n`);
@@ -146,7 +146,7 @@ function addHiddenCommands(group: CliCommand, io: CliIo): void {
     .description("start the node from a release that `machine add` has copied here")
     .action(async () => {
       const { setUpMachine } = await import("../../machine/setup.ts");
-      await answer(async () =>
+      await printResult(async () =>
         setUpMachine((await json(process.stdin)) as Machines.SetupRequest, io),
       );
     });
@@ -155,7 +155,7 @@ function addHiddenCommands(group: CliCommand, io: CliIo): void {
     .description("remove everything that `machine add` has installed here")
     .action(async () => {
       const { uninstallMachine } = await import("../../machine/uninstall.ts");
-      await answer(() => uninstallMachine(io));
+      await printResult(() => uninstallMachine(io));
     });
 }
 
@@ -166,7 +166,7 @@ function sessionOfCommand(command: Command, io: CliIo): Machines.Session {
   return sessionOf(context === LOCAL ? readContextName(context) : context, io);
 }
 
-async function change(
+async function runMachineOperation(
   command: Command,
   io: CliIo,
   work: (

@@ -101,9 +101,10 @@ async function findService(
   } catch (error) {
     if (!isNotFound(error) || (await findProject(command, io)) === undefined) throw error;
   }
-  const { readProject, renderOverrides, storedValues } = await import("../../deploy/variables.ts");
+  const { readProject, renderOverrides, fetchStoredVariables } =
+    await import("../../deploy/variables.ts");
   const options = { ...(await loadOptions(command, io)), service: key };
-  const project = await readProject(options, (stack) => storedValues(client, stack));
+  const project = await readProject(options, (stack) => fetchStoredVariables(client, stack));
   io.err(renderOverrides(project));
   if (!Object.hasOwn(project.model.services, key))
     throw new Error(

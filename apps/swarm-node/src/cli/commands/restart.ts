@@ -27,7 +27,7 @@ export function addRestartCommand(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, names: string[], { detach }: RestartOptions, command: Command) => {
       const selected = await selectServices(client, names, command, io);
       if (names.length > 0) selected.forEach(requireRestartable);
-      const services = await inOrder(client, selected.filter(hasTasksToReplace));
+      const services = await sortByDependencies(client, selected.filter(hasTasksToReplace));
       if (services.length === 0) throw new Error("the stack has no service with tasks to replace.");
       for (const [at, service] of services.entries())
         await restart(client, service, detach, io).catch((cause: unknown) => {
@@ -54,7 +54,10 @@ function requireRestartable(service: ServiceJson): void {
 }
 
 /** Sorts services in their stack's order, dependencies first. @throws Error during a deployment, whose outcome a restart would affect. */
-async function inOrder(client: Client, services: readonly ServiceJson[]): Promise<ServiceJson[]> {
+async function sortByDependencies(
+  client: Client,
+  services: readonly ServiceJson[],
+): Promise<ServiceJson[]> {
   const order: string[] = [];
   for (const name of new Set(services.flatMap(({ Spec }) => Spec.Labels[STACK_LABEL] ?? []))) {
     // A stack of `docker stack deploy` is only a label.

@@ -231,21 +231,21 @@ function routePortOption(scheme: string, standard: number): Option {
 
 async function runNode(options: RunOptions, io: CliIo): Promise<void> {
   const files = { dataDirectory: dataDirectory(options, io), socketPath: socketPath(options, io) };
-  const started = killIfStartHangs(io);
+  const markStarted = killIfStartHangs(io);
   await fitProcessToMemory();
   addNodeToPath();
   // Lock the data directory early: client commands use the lock to detect that a node is starting.
   const { socketGroup } = options;
   const isForGroup = isRoot() || socketGroup !== undefined;
   const release = await openDataDirectory(files.dataDirectory, files.socketPath, { isForGroup });
-  let giveBack: (() => Promise<void>) | undefined;
+  let restoreSocket: (() => Promise<void>) | undefined;
   try {
     // Loaded only here, because they would double the start time of other commands.
     const { createLogger } = await import("../../logger.ts");
     const { startNode } = await import("@waggle/node");
     const logger = createLogger(options.logLevel);
     if (options.takeDockerSocket)
-      giveBack = await takeDockerSocket({ ...files, socketGroup, logger });
+      restoreSocket = await takeDockerSocket({ ...files, socketGroup, logger });
     else if (isRoot()) await restoreDockerSocket(files.socketPath);
     const isShared =
       isRoot() && process.platform === "linux" && namedSocket(options, io) === undefined;
@@ -276,14 +276,14 @@ async function runNode(options: RunOptions, io: CliIo): Promise<void> {
       electionTimeoutMs: readDurationMs(options.electionTimeout ?? ""),
       logger,
     });
-    started();
+    markStarted();
     io.out(`swarm-node ready: docker -H unix://${node.socketPath}\n`);
     await notifyReady(io);
     if (!io.signal.aborted) await once(io.signal, "abort");
     await node.stop();
   } finally {
-    started();
-    await giveBack?.();
+    markStarted();
+    await restoreSocket?.();
     await release();
   }
 }

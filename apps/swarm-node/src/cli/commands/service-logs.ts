@@ -19,13 +19,13 @@ import { type LogOptions, printLogEntries } from "./log-output.ts";
 import { type LocalTasks, fallBackToLocalTasks } from "./task-table.ts";
 
 /** The service, replica and node that a log line came from. */
-type Writer = Pick<FoundLineJson, "service" | "replica" | "node">;
+type LineOrigin = Pick<FoundLineJson, "service" | "replica" | "node">;
 
 interface Source {
   /** The name to search for. Absent if only this node's own tasks can be read. */
   readonly name?: string | undefined;
   logs(options: ReadOptions): AsyncIterable<LogLine>;
-  writerOf(line: LogLine): Promise<Writer>;
+  findOrigin(line: LogLine): Promise<LineOrigin>;
 }
 
 /** `service logs` */
@@ -87,14 +87,14 @@ export async function printLogs(
 /** Reads the logs of current tasks through Docker's endpoints, which support neither removed tasks nor search. */
 async function* readCurrentLogs(source: Source, options: LogOptions, { signal }: CliIo) {
   const { follow, since, tail, grep = "" } = options;
-  const writers = new Map<string, Writer>();
+  const writers = new Map<string, LineOrigin>();
   for await (const line of source.logs({
     follow,
     since,
     tail: tail === "all" ? undefined : tail,
     signal,
   })) {
-    const writer = writers.get(line.taskId) ?? (await source.writerOf(line));
+    const writer = writers.get(line.taskId) ?? (await source.findOrigin(line));
     writers.set(line.taskId, writer);
     if (line.text.includes(grep)) yield { ...writer, ...line };
   }
@@ -112,14 +112,14 @@ async function findSource(client: Client, name: string, wanted: LogOptions): Pro
   return {
     name: task?.ID ?? (isSearch(wanted) ? service.Spec.Name : service.ID),
     logs: (options) => (task ? tasks.logs(task.ID, options) : services.logs(service.ID, options)),
-    writerOf: (line) => findWriter(client, service, line),
+    findOrigin: (line) => findLineOrigin(client, service, line),
   };
 }
 
 function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks): Source {
   return {
     logs: (options) => tasks.localLogs(name, options),
-    writerOf: async ({ taskId }) => {
+    findOrigin: async ({ taskId }) => {
       const [task] = await tasks.listLocal({ name: taskId });
       return { service: task?.ServiceName ?? name, replica: task?.Slot, node: hostname };
     },
@@ -127,11 +127,11 @@ function localSource({ tasks }: Client, name: string, { hostname }: LocalTasks):
 }
 
 /** Looks up the origin of a log line. Tolerates a removed task or node, so that the line is still printed. */
-async function findWriter(
+async function findLineOrigin(
   { tasks, nodes }: Client,
   service: ServiceJson,
   { taskId, nodeId }: { readonly taskId: string; readonly nodeId: string },
-): Promise<Writer> {
+): Promise<LineOrigin> {
   const [task, node] = await Promise.all([
     tasks.inspect(taskId).catch(() => undefined),
     nodes.inspect(nodeId).catch(() => undefined),

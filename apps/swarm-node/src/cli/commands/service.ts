@@ -51,19 +51,28 @@ export function addServiceCommands(program: CliCommand, io: CliIo): void {
 }
 
 /** A command that changes services, and then waits for their tasks. */
-function changing(service: CliCommand, name: string, description: string): CliCommand {
+function addChangeCommand(service: CliCommand, name: string, description: string): CliCommand {
   return service
     .subcommand(name, description)
     .flag("-d, --detach", "do not wait for the tasks to start");
 }
 
-async function follow(command: Command, client: Client, id: string, io: CliIo): Promise<void> {
+async function waitUnlessDetached(
+  command: Command,
+  client: Client,
+  id: string,
+  io: CliIo,
+): Promise<void> {
   if (command.getOptionValue("detach") !== true)
     await awaitConvergence(client, id, io, command.name() === "rollback");
 }
 
 function addCreate(service: CliCommand, io: CliIo): void {
-  const create = changing(service, "create", "create a service, and wait for its tasks to start");
+  const create = addChangeCommand(
+    service,
+    "create",
+    "create a service, and wait for its tasks to start",
+  );
   withCreateOptions(create.formatOption())
     .addHelpText("after", CREATE_EXAMPLES)
     .showHelpAfterError(
@@ -73,7 +82,7 @@ function addCreate(service: CliCommand, io: CliIo): void {
     .clientAction(async (client) => {
       const created = await client.services.create(await newSpec(create, { client, io }));
       printCreated(created, create.opts(), io);
-      await follow(create, client, created.ID, io);
+      await waitUnlessDetached(create, client, created.ID, io);
     });
 }
 
@@ -86,9 +95,9 @@ function addUpdates(service: CliCommand, io: CliIo): void {
       const { ID: id, Warnings: warnings } = await change(client, name);
       printWarnings(warnings, io);
       io.out(`${name}\n`);
-      await follow(command, client, id, io);
+      await waitUnlessDetached(command, client, id, io);
     });
-  const update = changing(
+  const update = addChangeCommand(
     service,
     "update",
     "update a service; its tasks are replaced if necessary, by default one at a time",
@@ -96,14 +105,14 @@ function addUpdates(service: CliCommand, io: CliIo): void {
   act(withUpdateOptions(update), (client, name) =>
     client.services.update(name, (spec) => changedSpec(spec, update, { client, io })),
   );
-  const rollback = changing(service, "rollback", "revert the last update of a service");
+  const rollback = addChangeCommand(service, "rollback", "revert the last update of a service");
   act(rollback.argument("<service>", OBJECT_NAME), (client, name) =>
     client.services.rollback(name),
   );
 }
 
 function addScale(service: CliCommand, io: CliIo): void {
-  changing(service, "scale", "set the number of replicas of services")
+  addChangeCommand(service, "scale", "set the number of replicas of services")
     .argument("<service=replicas...>", "services and replica counts, such as web=5 api=2")
     .hook("preAction", ({ args }) => args.forEach(scaleTarget))
     .clientAction(async (client, targets: string[], _options, command: Command) => {
@@ -116,7 +125,7 @@ function addScale(service: CliCommand, io: CliIo): void {
         io.out(`${name} scaled to ${replicas}\n`);
       }
       // Wait only after scaling all services, because one may need the capacity that another frees.
-      for (const id of scaled) await follow(command, client, id, io);
+      for (const id of scaled) await waitUnlessDetached(command, client, id, io);
     });
 }
 

@@ -9,7 +9,7 @@ import {
   selectContext,
   withClient,
 } from "../context.ts";
-import { addReadingOptions, loadOptions } from "../project.ts";
+import { addProjectLoadOptions, loadOptions } from "../project.ts";
 
 interface ConfigOptions {
   readonly format: "yaml" | "json";
@@ -18,7 +18,7 @@ interface ConfigOptions {
 
 /** `stack config` */
 export function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
-  addReadingOptions(stack.command("config"))
+  addProjectLoadOptions(stack.command("config"))
     .description(
       "print the Compose project with its files merged and variables interpolated; works without a node",
     )
@@ -26,12 +26,12 @@ export function addStackConfigCommand(stack: CliCommand, io: CliIo): void {
     .option("--no-stored", "do not fetch the stack's stored variables from the swarm")
     .action(async ({ format, stored }: ConfigOptions, command: Command) => {
       const { formatNotice, printModel } = await import("@waggle/compose");
-      const { readProject, renderOverrides, storedValues } =
+      const { readProject, renderOverrides, fetchStoredVariables } =
         await import("../../deploy/variables.ts");
       const project = await readProject(await loadOptions(command, io), async (name) => {
         try {
           if (stored && hasSwarm(command.optsWithGlobals(), io))
-            return await withClient(command, io, (client) => storedValues(client, name));
+            return await withClient(command, io, (client) => fetchStoredVariables(client, name));
         } catch (error) {
           if (io.signal.aborted) throw error;
           io.err(`Stored variables are left out, because ${describeError(error)}\n`);

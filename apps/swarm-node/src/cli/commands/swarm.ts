@@ -35,7 +35,7 @@ const AVAILABILITIES = "active: runs tasks; pause: gets no new tasks; drain: run
 const ENCRYPT_HELP =
   "encrypt task traffic between nodes, in all networks; each node needs wireguard-tools and UDP port 4788";
 
-const CLEAR_TEXT =
+const UNENCRYPTED_WARNING =
   "This node has a public address, so others may read and forge the traffic of tasks between nodes. To prevent that, install" +
   " wireguard-tools on each node, and run `swarm-node update --encrypt-networks`. `init` has that option too.";
 
@@ -115,7 +115,7 @@ function addInit(program: CliCommand, io: CliIo): void {
       if (options.forceNewCluster) {
         if (command.getOptionValueSource("availability") !== "default")
           command.error("error: --availability cannot be used with --force-new-cluster");
-        if (hasNodeWaits(options) || options.encryptNetworks === true)
+        if (hasNodeTimeouts(options) || options.encryptNetworks === true)
           command.error("error: use `swarm-node update` after the recovery");
         await withClient(command, io, (client) => recoverSwarm(client, options, io));
         return;
@@ -142,7 +142,7 @@ function addInit(program: CliCommand, io: CliIo): void {
           options.encryptNetworks !== true &&
           isPublicAddress(info.Swarm.NodeAddr.replace(/^\[|]$/g, ""))
         )
-          printWarnings([CLEAR_TEXT], io);
+          printWarnings([UNENCRYPTED_WARNING], io);
       });
     });
 }
@@ -224,14 +224,14 @@ function downAfterOption(): Option {
   return new Option(
     "--down-after <duration>",
     "delay between a node crash and the replacement of its tasks (initially 2.5s)",
-  ).argParser(readWait);
+  ).argParser(readTimeout);
 }
 
 function restartWaitOption(): Option {
   return new Option(
     "--restart-wait <duration>",
     "how long to wait for a node to return after a graceful shutdown (initially 60s)",
-  ).argParser(readWait);
+  ).argParser(readTimeout);
 }
 
 /** Converts the node timeouts to a partial swarm spec. The API leaves omitted timeouts unchanged. */
@@ -277,7 +277,10 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
       const { pinVolumes: PinVolumes, encryptNetworks: EncryptNetworks } = options;
       const ExpectBackup =
         options.expectBackup === undefined ? undefined : Math.round(options.expectBackup) * 1e6;
-      if (!hasNodeWaits(options) && (PinVolumes ?? EncryptNetworks ?? ExpectBackup) === undefined)
+      if (
+        !hasNodeTimeouts(options) &&
+        (PinVolumes ?? EncryptNetworks ?? ExpectBackup) === undefined
+      )
         command.error(
           "error: use --down-after or --restart-wait, or --pin-volumes or --no-pin-volumes, or --encrypt-networks or --no-encrypt-networks, or --expect-backup",
         );
@@ -299,7 +302,7 @@ function addUpdateCommand(program: CliCommand, io: CliIo): void {
     });
 }
 
-function hasNodeWaits({ downAfter, restartWait }: NodeTimeouts): boolean {
+function hasNodeTimeouts({ downAfter, restartWait }: NodeTimeouts): boolean {
   return downAfter !== undefined || restartWait !== undefined;
 }
 
@@ -310,7 +313,7 @@ function readInterval(text: string): number {
 }
 
 /** Parses a timeout. Rejects 0, which the API would treat as unset. */
-function readWait(text: string): number {
+function readTimeout(text: string): number {
   const ms = readDurationMs(text) ?? 0;
   if (ms < 1) throw new InvalidArgumentError("Expected a duration above 0, such as 10s or 2m.");
   return ms;

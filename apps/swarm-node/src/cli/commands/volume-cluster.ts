@@ -2,7 +2,7 @@ import type { Client, FullClient, VolumeHistoryEntryJson } from "@waggle/client"
 import { isNotFound } from "@waggle/client/internal";
 import { findEntry } from "./volume-history.ts";
 
-export const ALONE =
+export const ALONE_OPTION_HELP =
   "replace the data of one cluster member, even though the other members keep theirs";
 
 /** The volumes of the other members, if the volume belongs to a member of a cluster. */

@@ -3,7 +3,7 @@ import { type CliIo, progressLines } from "../../io/cli-io.ts";
 import { readDurationMs } from "../arguments.ts";
 import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
-import { findEntry, POINT } from "./volume-history.ts";
+import { findEntry, POINT_ARGUMENT_HELP } from "./volume-history.ts";
 
 interface ExportOptions {
   readonly output?: string;
@@ -28,7 +28,7 @@ export function addExportCommand(volume: CliCommand, nameHelp: string, io: CliIo
     .subcommand("export", "export a consistent snapshot of a volume as a tar archive")
     .argument("<volume>", nameHelp)
     .option("-o, --output <file>", "file to create (default: standard output)")
-    .option("--point <point>", `export a recovery point: ${POINT}`)
+    .option("--point <point>", `export a recovery point: ${POINT_ARGUMENT_HELP}`)
     .addOption(
       new Option(
         "--node <node>",
@@ -45,13 +45,16 @@ export function addExportCommand(volume: CliCommand, nameHelp: string, io: CliIo
           ? undefined
           : findEntry(await client.volumes.history(name), name, options.point).ID;
       const node = options.node && (await resolveSelf(client, options.node));
-      const how = {
+      const exportOptions = {
         point,
         node,
         maxPauseMs: options.maxPause,
         asIs: options.asIs,
         signal: io.signal,
       };
-      await saveArchive(exportVolume(client, name, how, progressLines(io)), options.output);
+      await saveArchive(
+        exportVolume(client, name, exportOptions, progressLines(io)),
+        options.output,
+      );
     });
 }

@@ -4,8 +4,8 @@ import { isNotFound } from "@waggle/client/internal";
 import type { CliIo } from "../../io/cli-io.ts";
 import { formatAge, renderLines } from "../../io/output.ts";
 import type { CliCommand } from "../context.ts";
-import { ALONE } from "./volume-cluster.ts";
-import { DETACH, follow } from "./volume-follow.ts";
+import { ALONE_OPTION_HELP } from "./volume-cluster.ts";
+import { DETACH_OPTION_HELP, followVolumeMove } from "./volume-follow.ts";
 
 interface FailoverOptions {
   readonly allowDamage: boolean;
@@ -26,14 +26,14 @@ export function addFailoverCommand(volume: CliCommand, nameHelp: string, io: Cli
     )
     .argument("<volume>", nameHelp)
     .flag("--allow-damage", "use the copy even if some of its files differ from their originals")
-    .option("--alone", ALONE)
+    .option("--alone", ALONE_OPTION_HELP)
     .flag("-y, --yes", "do not prompt for confirmation; required without a terminal")
-    .flag("-d, --detach", DETACH)
+    .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(async (client, name: string, options: FailoverOptions) => {
       const store = await confirmFailover(client, { name, yes: options.yes }, io);
       // Omit the parameter unless it is set, because managers of earlier releases reject it.
       const allowDamage = options.allowDamage || undefined;
-      await follow(
+      await followVolumeMove(
         client,
         await client.volumes.failover(name, { store, allowDamage, alone: options.alone }),
         options,

@@ -4,7 +4,7 @@ import { oneLine } from "../../io/output.ts";
 import { nodeText, statusOf } from "./volume-table.ts";
 import { describeIdleServices, waitForVolumeTasks } from "./volume-tasks.ts";
 
-export const DETACH = "do not wait; `volume ls` shows the progress";
+export const DETACH_OPTION_HELP = "do not wait; `volume ls` shows the progress";
 
 interface FollowOptions {
   readonly detach: boolean;
@@ -13,7 +13,7 @@ interface FollowOptions {
 }
 
 /** Shows the progress of a move until it has ended, and its tasks run again. */
-export async function follow(
+export async function followVolumeMove(
   client: Client,
   begun: PinnedVolumeJson,
   { detach, describe }: FollowOptions,

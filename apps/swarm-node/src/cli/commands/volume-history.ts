@@ -4,14 +4,14 @@ import { isForTerminal, renderTable, type TableOptions } from "../../io/table.ts
 import { readTime } from "../arguments.ts";
 import { nodeText } from "./volume-table.ts";
 
-export const POINT =
+export const POINT_ARGUMENT_HELP =
   "an ID or name from `volume history`, `latest`, or a time such as 1h or 2026-11-22T12:00:00Z for the last point before it";
 
 /** The table of `volume history`, and its warnings below it. */
 export function renderVolumeHistory(history: VolumeHistoryJson, options?: TableOptions): string {
   const rows = history.Entries.map((entry) => [
     entry.ID,
-    entry.Time === undefined ? "" : secondOf(entry.Time),
+    entry.Time === undefined ? "" : withoutFraction(entry.Time),
     entry.AgeMs === undefined ? "" : formatAge(entry.AgeMs),
     nodeText(entry.Node),
     entry.Bytes === undefined ? "" : sizeText(entry.Bytes),
@@ -38,7 +38,7 @@ export function describeEntry({
   AgeMs = 0,
 }: VolumeHistoryEntryJson): string {
   const when =
-    Time === undefined ? "an unknown time" : `${secondOf(Time)}, ${formatAge(AgeMs)} ago`;
+    Time === undefined ? "an unknown time" : `${withoutFraction(Time)}, ${formatAge(AgeMs)} ago`;
   if (Store === undefined)
     return `the copy ${ID} on node ${nodeText(Node)}, last changed at ${when}`;
   return `the point ${ID}${Name === undefined ? "" : ` (${Name})`} of ${when}`;
@@ -56,7 +56,7 @@ export function findEntry(
   const named = entries.find(({ ID, Name }) => text === ID || text === Name);
   if (named !== undefined) return named;
   const points = entries.filter(({ Store }) => Store !== undefined);
-  const seconds = text === "latest" ? Infinity : secondsOf(text);
+  const seconds = text === "latest" ? Infinity : parseUnixSeconds(text);
   if (text !== "latest") refuseFuture(text, seconds * 1_000, points[0]);
   // The table shows whole seconds, and a time from it must select its own point.
   const found = points.find(({ Time = "" }) => Math.floor(Date.parse(Time) / 1_000) <= seconds);
@@ -85,7 +85,7 @@ export function findEntry(
 function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJson): void {
   const nowMs = Math.max(Date.now(), Date.parse(newest?.Time ?? "") || 0);
   if (Math.round(timeMs) > nowMs) {
-    const [time, now] = [timeMs, nowMs].map((ms) => secondOf(new Date(ms).toISOString()));
+    const [time, now] = [timeMs, nowMs].map((ms) => withoutFraction(new Date(ms).toISOString()));
     throw new Error(
       `${text === time ? text : `${text} (${time})`} is in the future: the current time is ${now}. Nothing changed. Use an earlier time, or \`latest\`.`,
     );
@@ -93,7 +93,7 @@ function refuseFuture(text: string, timeMs: number, newest?: VolumeHistoryEntryJ
 }
 
 /** Parses a time as seconds, or returns `NaN`. A plain number is rejected, because it is more likely the id of a deleted recovery point. */
-function secondsOf(text: string): number {
+function parseUnixSeconds(text: string): number {
   try {
     return /^\d+$/.test(text) ? NaN : Number(readTime(text.replace(/\s*ago$/, "")));
   } catch {
@@ -112,6 +112,6 @@ function noteOf(entry: VolumeHistoryEntryJson): string {
   return notes.filter(Boolean).join("; ");
 }
 
-function secondOf(time: string): string {
+function withoutFraction(time: string): string {
   return time.replace(/\.\d+/, "");
 }

@@ -6,14 +6,19 @@ import type { CliCommand } from "../context.ts";
 import { NODE_NAME, resolveSelf } from "../objects.ts";
 import { expandNames } from "../short-names.ts";
 import {
-  ALONE,
+  ALONE_OPTION_HELP,
   type MemberPoint,
   findMemberPoints,
   refuseArchiveOfMember,
   skewWarning,
 } from "./volume-cluster.ts";
-import { DETACH, follow } from "./volume-follow.ts";
-import { describeEntry, findEntry, POINT, renderVolumeHistory } from "./volume-history.ts";
+import { DETACH_OPTION_HELP, followVolumeMove } from "./volume-follow.ts";
+import {
+  describeEntry,
+  findEntry,
+  POINT_ARGUMENT_HELP,
+  renderVolumeHistory,
+} from "./volume-history.ts";
 
 interface RestoreOptions {
   readonly into?: string | undefined;
@@ -57,7 +62,7 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
   );
   command
     .argument("<volume>", nameHelp)
-    .argument("[point]", `${POINT} (default, with --into: the current data)`)
+    .argument("[point]", `${POINT_ARGUMENT_HELP} (default, with --into: the current data)`)
     .option(
       "--into <volume>",
       "restore into this volume, which is created if necessary; the source volume is unchanged",
@@ -72,7 +77,7 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
       `target node for a new volume, or one whose node is lost: ${NODE_NAME} (default: the one with the data)`,
     )
     .flag("--only", "restore only this volume (default: also the other volumes of its services)")
-    .option("--alone", ALONE)
+    .option("--alone", ALONE_OPTION_HELP)
     .addOption(
       new Option("--all-members", "restore all members of its cluster together").conflicts([
         "alone",
@@ -82,7 +87,7 @@ export function addRestoreCommands(volume: CliCommand, nameHelp: string, io: Cli
       ]),
     )
     .flag("-y, --yes", "do not prompt for confirmation; required without a terminal")
-    .flag("-d, --detach", DETACH)
+    .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(
       async (client, name: string, point: string | undefined, options: RestoreOptions) => {
         if (options.into === "")
@@ -136,7 +141,7 @@ async function restore(
         : []),
     ]);
   };
-  await follow(client, begun, { ...options, describe }, io);
+  await followVolumeMove(client, begun, { ...options, describe }, io);
 }
 
 async function pointSource(

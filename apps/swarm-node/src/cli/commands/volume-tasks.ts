@@ -37,7 +37,7 @@ export async function listStackVolumes(client: Client, stack: string): Promise<s
   const services = await listStackServices(client, stack);
   return (await client.volumes.list({ all: true }))
     .filter(({ Name, Stack }) =>
-      Stack === undefined ? services.some((each) => creates(each, Name)) : Stack === stack,
+      Stack === undefined ? services.some((each) => createsVolume(each, Name)) : Stack === stack,
     )
     .map(({ Name }) => Name);
 }
@@ -61,7 +61,7 @@ export async function removeStackWithVolumes(
 }
 
 /** Whether the service creates this volume. Used where the pin names no stack: for global services and earlier releases. An external volume has no label. */
-function creates({ Spec }: ServiceJson, name: string): boolean {
+function createsVolume({ Spec }: ServiceJson, name: string): boolean {
   const stack = Spec.Labels[STACK_LABEL];
   return (
     (Spec.Mode.Global !== undefined && name.startsWith(`${Spec.Name}.0.`)) ||
@@ -123,11 +123,11 @@ export async function describeIdleServices(
   names: readonly string[],
 ): Promise<string> {
   const volumes = (await client.volumes.list()).filter(({ Name }) => names.includes(Name));
-  const users = volumes.flatMap(({ Services }) => Services);
-  if (users.length === 0) return "";
-  const services = await client.services.list({ status: true, filters: { name: users } });
+  const serviceNames = volumes.flatMap(({ Services }) => Services);
+  if (serviceNames.length === 0) return "";
+  const services = await client.services.list({ status: true, filters: { name: serviceNames } });
   const lines = services.flatMap(({ Spec: { Name: name, Mode }, ServiceStatus: status }) => {
-    if (!users.includes(name) || Mode.Replicated === undefined || status?.RunningTasks !== 0)
+    if (!serviceNames.includes(name) || Mode.Replicated === undefined || status?.RunningTasks !== 0)
       return [];
     return Mode.Replicated.Replicas === 0
       ? `${name} is scaled to 0, so it does not run. To start it: swarm-node service scale ${name}=1`

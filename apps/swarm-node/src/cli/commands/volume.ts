@@ -10,10 +10,10 @@ import {
   confirmVolumeRemoval,
   YES_OPTION_HELP,
 } from "./confirm-deletion.ts";
-import { ALONE, refuseArchiveOfMember } from "./volume-cluster.ts";
+import { ALONE_OPTION_HELP, refuseArchiveOfMember } from "./volume-cluster.ts";
 import { addExportCommand } from "./volume-export.ts";
 import { addFailoverCommand } from "./volume-failover.ts";
-import { DETACH, follow } from "./volume-follow.ts";
+import { DETACH_OPTION_HELP, followVolumeMove } from "./volume-follow.ts";
 import { measureCopies, newerDataWarnings, releaseText } from "./volume-warnings.ts";
 import { addRestoreCommands } from "./volume-restore.ts";
 import { renderVolumes } from "./volume-table.ts";
@@ -51,9 +51,9 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
     .clientAction(async (client, names: string[], options: Pick<MoveOptions, "node" | "yes">) => {
       if (options.node === "") throw new Error("the node's name is empty. Nothing changed.");
       const node = options.node && (await resolveSelf(client, options.node));
-      const asking = { client, io, yes: options.yes };
-      if (node === undefined) await confirmVolumeRemoval(asking, names);
-      else await confirmCopyRemoval(asking, names, node);
+      const promptContext = { client, io, yes: options.yes };
+      if (node === undefined) await confirmVolumeRemoval(promptContext, names);
+      else await confirmCopyRemoval(promptContext, names, node);
       await removeEach(names, io, (name) => removeVolume(client, { name, node }, io));
     });
   volume
@@ -71,18 +71,23 @@ export function addVolumeCommands(program: CliCommand, io: CliIo): void {
         "replace",
       ),
     )
-    .option("--alone", ALONE)
+    .option("--alone", ALONE_OPTION_HELP)
     .flag("-y, --yes", YES_OPTION_HELP)
-    .flag("-d, --detach", DETACH)
+    .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(async (client, name: string, given: string, options: MoveOptions) => {
       const node = await resolveSelf(client, given);
       if (options.replace) await confirmReplacingMove({ client, io, yes: options.yes }, name, node);
-      const how = { replace: options.replace, noCopy: !options.copy, alone: options.alone };
-      const before = how.replace || how.noCopy ? await measureCopies(client) : [];
-      const begun = await client.volumes.move(name, node, how);
-      const move = { name, targetId: begun.Move?.To.ID ?? "", replace: how.replace };
+      const requestOptions = {
+        replace: options.replace,
+        noCopy: !options.copy,
+        alone: options.alone,
+      };
+      const before =
+        requestOptions.replace || requestOptions.noCopy ? await measureCopies(client) : [];
+      const begun = await client.volumes.move(name, node, requestOptions);
+      const move = { name, targetId: begun.Move?.To.ID ?? "", replace: requestOptions.replace };
       for (const warning of newerDataWarnings(before, move)) io.err(`Warning: ${warning}\n`);
-      await follow(client, begun, options, io);
+      await followVolumeMove(client, begun, options, io);
     });
   addFailoverCommand(volume, NAME, io);
   addRestoreCommands(volume, NAME, io);
@@ -113,9 +118,9 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       "--replace",
       "delete an existing volume of this name on the node once the upload is complete",
     )
-    .option("--alone", ALONE)
+    .option("--alone", ALONE_OPTION_HELP)
     .flag("-y, --yes", YES_OPTION_HELP)
-    .flag("-d, --detach", DETACH)
+    .flag("-d, --detach", DETACH_OPTION_HELP)
     .clientAction(async (client, name: string, file: string | undefined, options: MoveOptions) => {
       const { openArchive } = await import("../../io/archives.ts");
       if (options.alone !== true) await refuseArchiveOfMember(client, name);
@@ -123,8 +128,8 @@ function addArchiveCommands(volume: CliCommand, io: CliIo): void {
       // Without a file, standard input carries the archive, so it cannot answer a prompt.
       const yes = options.yes || file === undefined || file === "-";
       if (options.replace) await confirmReplacingImport({ client, io, yes }, name, node);
-      const how = { node, replace: options.replace, alone: options.alone };
-      const begun = await client.volumes.import(name, await openArchive(file), how);
-      await follow(client, begun, options, io);
+      const requestOptions = { node, replace: options.replace, alone: options.alone };
+      const begun = await client.volumes.import(name, await openArchive(file), requestOptions);
+      await followVolumeMove(client, begun, options, io);
     });
 }

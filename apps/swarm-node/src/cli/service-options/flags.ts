@@ -12,12 +12,15 @@ export interface SpecField<T> {
   readonly at: <K extends keyof T>(key: K, initial?: T[K]) => SpecField<NonNullable<T[K]>>;
 }
 
-function place<T>(read: SpecField<T>["read"], write: SpecField<T>["write"]): SpecField<T> {
+function createSpecField<T>(
+  read: SpecField<T>["read"],
+  write: SpecField<T>["write"],
+): SpecField<T> {
   return {
     read,
     write,
     at: (key, initial) =>
-      place(
+      createSpecField(
         (spec) => read(spec)?.[key] ?? initial ?? undefined,
         (spec, value) => write(spec, { ...read(spec), [key]: value } as T),
       ),
@@ -25,7 +28,7 @@ function place<T>(read: SpecField<T>["read"], write: SpecField<T>["write"]): Spe
 }
 
 /** The whole spec. */
-export const service: SpecField<ServiceSpecJson> = place(
+export const service: SpecField<ServiceSpecJson> = createSpecField(
   (spec) => spec,
   (spec, value) => value ?? spec,
 );

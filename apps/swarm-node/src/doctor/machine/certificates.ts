@@ -12,7 +12,7 @@ export interface OwnCertificates {
   readonly root: string;
 }
 
-const RENEWS = "let the node run and reach a manager; it then renews the certificate";
+const RENEWAL_ADVICE = "let the node run and reach a manager; it then renews the certificate";
 
 /** Checks the dates of both certificates, and whether the managers have the same root. */
 export function checkCertificates(
@@ -37,9 +37,11 @@ function checkOwn(chain: string, nowMs: number): Finding {
     return fault(message, "timedatectl set-ntp true");
   }
   const message = validity(notAfterMs - nowMs);
-  if (nowMs > notAfterMs) return fault(message, RENEWS);
+  if (nowMs > notAfterMs) return fault(message, RENEWAL_ADVICE);
   const isOverdue = nowMs > renewalTime(certificate, 1);
-  return isOverdue ? warning(`${message}, and its renewal is overdue`, RENEWS) : ok(message);
+  return isOverdue
+    ? warning(`${message}, and its renewal is overdue`, RENEWAL_ADVICE)
+    : ok(message);
 }
 
 function checkRoot(root: string, probes: readonly ManagerProbe[], nowMs: number): Finding {

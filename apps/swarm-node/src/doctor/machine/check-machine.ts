@@ -70,7 +70,7 @@ export async function checkMachine(options: MachineOptions): Promise<readonly Fi
     ...mtu,
     ...(await checkSwarmEncryption(subject, options.socketPath)),
     checkClock(probes),
-    ...(await readOwnCertificates(subject, probes)),
+    ...(await checkOwnCertificates(subject, probes)),
     // Measure the disk after the concurrent checks have finished, so that they do not slow it down.
     ...(await checkDisk(options.dataDirectory, address !== undefined && !subject.isManager)),
     engine,
@@ -108,7 +108,7 @@ export function checkManagerCount(count = 0): Finding[] {
   return message === undefined ? [] : [reportOn("managers").warning(message)];
 }
 
-async function readOwnCertificates(
+async function checkOwnCertificates(
   subject: LocalNodeFacts,
   probes: readonly ManagerProbe[],
 ): Promise<Finding[]> {

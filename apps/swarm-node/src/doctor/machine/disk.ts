@@ -8,7 +8,7 @@ import * as limits from "../../limits.ts";
 import { reportOn } from "./report.ts";
 
 const BLOCK_BYTES = 4_096;
-const MOVE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";
+const MOVE_ADVICE = "move the data directory to a local SSD: swarm-node run --data-dir PATH";
 const latency = reportOn("disk-latency", "disk latency");
 
 /** Checks the disk of the data directory. If that does not exist yet, checks the disk on which it would be. */
@@ -25,7 +25,7 @@ export async function checkDisk(dataDirectory: string, isWorker: boolean): Promi
     findings.push(
       codeOf(error) === "EACCES"
         ? latency.warning(message, "sudo swarm-node doctor")
-        : latency.fault(message, MOVE),
+        : latency.fault(message, MOVE_ADVICE),
     );
   }
   return findings;
@@ -70,5 +70,5 @@ export function judgeLatency(durationsMs: readonly number[], isWorker: boolean):
   const message = `a sync takes ${median.toFixed(1)} ms, at most ${sorted.at(-1)?.toFixed(1)} ms`;
   if (isWorker || median < limits.DOCTOR_SYNC_WARNING_MS) return latency.ok(message);
   const level = median < limits.DOCTOR_SYNC_FAULT_MS ? "warning" : "fault";
-  return latency[level](`${message}, which is slow for a manager`, MOVE);
+  return latency[level](`${message}, which is slow for a manager`, MOVE_ADVICE);
 }

@@ -60,7 +60,7 @@ export class ProjectFolders {
   readonly uses: readonly RelativeMount[];
   readonly #project: Project;
   readonly #choices: ReadonlyMap<string, FolderChoice>;
-  readonly #places = new Map<string, PathStorage>();
+  readonly #storageByPath = new Map<string, PathStorage>();
 
   private constructor(project: Project, history: MountHistory, root: Diagnostics) {
     this.#project = project;
@@ -80,28 +80,28 @@ export class ProjectFolders {
     const paths = new Set(uses.flatMap((use) => [use.path, ...history.volumesInside(use)]));
     for (const path of paths) paths.add(dirname(path));
     for (const path of [...paths].sort()) {
-      const place = await folders.#decide(path, [...paths]);
-      if (place !== undefined) folders.#places.set(path, place);
+      const storage = await folders.#decide(path, [...paths]);
+      if (storage !== undefined) folders.#storageByPath.set(path, storage);
     }
     return folders;
   }
 
   /** The folders and files that have a volume of their own, outer ones first. */
   get volumes(): FolderVolume[] {
-    return [...this.#places].flatMap(([path, place]) =>
-      place.kind === "volume" && place.volume.path === path ? place.volume : [],
+    return [...this.#storageByPath].flatMap(([path, storage]) =>
+      storage.kind === "volume" && storage.volume.path === path ? storage.volume : [],
     );
   }
 
-  placeOf(path: string): PathStorage {
-    return this.#places.get(path) ?? { kind: "files", reason: "guessed" };
+  storageOf(path: string): PathStorage {
+    return this.#storageByPath.get(path) ?? { kind: "files", reason: "guessed" };
   }
 
   /** Whether the notice about a guess is reported at this mount: the first one of its path that can write, or else the first. */
   explainsGuess(mount: Mount): boolean {
     const all = this.uses.filter(({ path }) => path === mount.source).map((use) => use.mount);
     const first = all.find(({ read_only: isReadOnly }) => isReadOnly !== true) ?? all[0];
-    return mount === first && this.placeOf(mount.source ?? "").reason === "guessed";
+    return mount === first && this.storageOf(mount.source ?? "").reason === "guessed";
   }
 
   choiceOf(path: string): FolderChoice | undefined {
@@ -110,7 +110,7 @@ export class ProjectFolders {
 
   /** The paths that are currently mounted as volumes, and will be sent as files instead. */
   get leftVolumes(): Pick<FolderVolume, "shown" | "name">[] {
-    return [...this.#places].flatMap(([path, { kind }]) => {
+    return [...this.#storageByPath].flatMap(([path, { kind }]) => {
       const name = kind === "files" ? this.#mountedVolumeOf(path) : undefined;
       return name === undefined ? [] : { shown: displayPath(this.#project, path), name };
     });
@@ -142,7 +142,7 @@ export class ProjectFolders {
     const earlier = isFolder ? this.history.volumeOf(path) : undefined;
     if (earlier !== undefined)
       return { ...this.#ownVolume(path, earlier), reason: choice ? "chosen" : "earlier" };
-    const outer = this.#places.get(dirname(path));
+    const outer = this.#storageByPath.get(dirname(path));
     if (outer?.kind === "volume") return { ...outer, subpath: relative(outer.volume.path, path) };
     if (uses.length === 0) return undefined;
     if (stats?.isFile() === true) {

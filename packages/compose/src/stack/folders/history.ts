@@ -2,7 +2,7 @@
 import { join, posix } from "node:path";
 import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
-import { literal } from "../text.ts";
+import { escapeTemplate } from "../text.ts";
 import type { Deployed } from "../translation.ts";
 import {
   nameOfFileVolume,
@@ -96,7 +96,9 @@ export class MountHistory {
       if ([...Configs, ...Secrets].some(({ File }) => File.Name === target)) return true;
       // Earlier releases wrote no label.
       if (spec?.Labels?.[FOLDERS_LABEL] !== undefined) return false;
-      return Mounts.some(({ Type, Target }) => Type === "bundle" && Target === literal(target));
+      return Mounts.some(
+        ({ Type, Target }) => Type === "bundle" && Target === escapeTemplate(target),
+      );
     });
   }
 

@@ -37,27 +37,32 @@ export function isProjectPath(project: Project, { type }: Mount, path: Path): bo
 
 /** Formats a path for messages, such as `./data` or `../shared`. */
 export function displayPath({ directory }: Project, path: string): string {
-  const way = relative(directory, path).replaceAll(sep, "/");
-  return way === ".." || way.startsWith("../") ? way : `./${way}`;
+  const relativePath = relative(directory, path).replaceAll(sep, "/");
+  return relativePath === ".." || relativePath.startsWith("../")
+    ? relativePath
+    : `./${relativePath}`;
 }
 
 /** The name of the path's volume, config or secret. A folder that encloses older volumes gets a different name, because those are mounted inside it. A volume with the plain name might contain files there, which the mounts would hide. */
 export function nameOfPath(project: Project, path: string, isAround = false): string {
-  const way = relative(project.directory, path).replaceAll(sep, "/");
-  return distinctName(`${project.model.name}_${way}${isAround ? "/" : ""}`, FILE_NAME_LENGTH_MAX);
+  const relativePath = relative(project.directory, path).replaceAll(sep, "/");
+  return distinctName(
+    `${project.model.name}_${relativePath}${isAround ? "/" : ""}`,
+    FILE_NAME_LENGTH_MAX,
+  );
 }
 
 /** The name of the volume that has only this file. It differs from the volume of a folder that once had the same path. */
 export function nameOfFileVolume(project: Project, path: string): string {
-  const way = relative(project.directory, path).replaceAll(sep, "/");
-  return distinctName(`${project.model.name}_${way}//file`, FILE_NAME_LENGTH_MAX);
+  const relativePath = relative(project.directory, path).replaceAll(sep, "/");
+  return distinctName(`${project.model.name}_${relativePath}//file`, FILE_NAME_LENGTH_MAX);
 }
 
 /** The path from a folder to something in it, which is empty for the folder itself. */
 export function pathWithin(folder: string, path: string): string | undefined {
   if (!path.startsWith("/")) return undefined;
-  const way = posix.relative(folder, path);
-  return way === ".." || way.startsWith("../") ? undefined : way;
+  const relativePath = posix.relative(folder, path);
+  return relativePath === ".." || relativePath.startsWith("../") ? undefined : relativePath;
 }
 
 /** Whether the path lies in the folder, and is not the folder itself. */

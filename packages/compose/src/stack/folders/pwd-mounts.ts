@@ -4,7 +4,7 @@ import { join, relative, resolve } from "node:path";
 import type { Project } from "../../model/project.ts";
 import type { Mount } from "../../model/service.ts";
 import type { Diagnostics } from "../diagnostics.ts";
-import { literal, serviceName } from "../text.ts";
+import { escapeTemplate, serviceName } from "../text.ts";
 import type { MountHistory } from "./history.ts";
 import { pathWithin, displayPath, tryStat } from "./paths.ts";
 
@@ -23,7 +23,7 @@ export async function withPwdMounts(
   history: MountHistory,
   root: Diagnostics,
 ): Promise<Project> {
-  const mounts = await pwdMountsOf(project, history, root);
+  const mounts = await findPwdMounts(project, history, root);
   const sources = new Map<Mount, string>();
   const relatives = new Set<string>();
   for (const { mount, report, local, deployed } of mounts) {
@@ -49,7 +49,7 @@ export async function withPwdMounts(
   };
 }
 
-async function pwdMountsOf(
+async function findPwdMounts(
   project: Project,
   history: MountHistory,
   root: Diagnostics,
@@ -65,7 +65,10 @@ async function pwdMountsOf(
       if ((await tryStat(pwd)) === undefined) continue;
       const { source = "", target = "" } = mount;
       const local = await resolveLocalPath(project, pwd, source);
-      const bound = history.boundPathAt(serviceName(project.model.name, key), literal(target));
+      const bound = history.boundPathAt(
+        serviceName(project.model.name, key),
+        escapeTemplate(target),
+      );
       // Another machine may have deployed the stack from another folder.
       const isBound = bound?.endsWith(source.slice(pwd.length)) === true;
       const isKnown = history.hasNodePath(source) && !history.isConverted(local);
@@ -83,8 +86,8 @@ async function resolveLocalPath(
   source: string,
 ): Promise<string> {
   const path = resolve(await realpath(pwd), relative(pwd, source));
-  const way = pathWithin(await realpath(directory), path);
-  return way === undefined ? path : join(directory, way);
+  const relativePath = pathWithin(await realpath(directory), path);
+  return relativePath === undefined ? path : join(directory, relativePath);
 }
 
 /** Returns the host path for a new mount that overlaps an already deployed host mount, so that both see the same files. */

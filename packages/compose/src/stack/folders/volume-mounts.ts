@@ -5,7 +5,7 @@ import type { MountJson } from "@waggle/client";
 import type { Mount } from "../../model/service.ts";
 import type { ServiceContext } from "../context.ts";
 import type { Diagnostics } from "../diagnostics.ts";
-import { literal, STACK_LABEL } from "../text.ts";
+import { escapeTemplate, STACK_LABEL } from "../text.ts";
 import type { FolderVolume } from "../translation.ts";
 import { howToSend } from "./advice.ts";
 import type { PathStorage } from "./folders.ts";
@@ -45,7 +45,7 @@ export async function folderVolumeMount(
     report.notice(
       `${shown} ${stats === undefined ? "does not exist" : "seems to be written to"}, so it becomes the volume ${volume.name}${instead}`,
     );
-  const common = { Target: literal(target), ReadOnly };
+  const common = { Target: escapeTemplate(target), ReadOnly };
   if (isWhole) return { ...common, ...(await wholeVolume(context, volume)) };
   // A file that the volume lacks must not become a folder.
   const creates = stats?.isDirectory() ?? true;
@@ -82,7 +82,7 @@ export async function innerMounts(
   const inner: MountJson[] = [];
   for (const { path, mount } of folders.uses.filter((use) => use.key === key)) {
     const { target = "", read_only: ReadOnly } = mount;
-    if (!mounts.some(({ Target }) => Target === literal(target))) continue;
+    if (!mounts.some(({ Target }) => Target === escapeTemplate(target))) continue;
     const report = context.report.at("volumes", service.volumes?.indexOf(mount) ?? 0);
     for (const volume of folders.volumes.filter((each) => isInside(path, each.path))) {
       const place = posix.join(target, relative(path, volume.path));
@@ -91,9 +91,13 @@ export async function innerMounts(
           isInside(target, other) && pathWithin(other, place) !== undefined,
       );
       if (isCovered === true) continue;
-      const why = whyApart(context, path, volume, [...mounts, ...inner]);
+      const why = whyNotMountable(context, path, volume, [...mounts, ...inner]);
       if (why === undefined)
-        inner.push({ Target: literal(place), ReadOnly, ...(await wholeVolume(context, volume)) });
+        inner.push({
+          Target: escapeTemplate(place),
+          ReadOnly,
+          ...(await wholeVolume(context, volume)),
+        });
       if (why === undefined && folders.history.mountsOf(volume.name, context.name).length > 0)
         continue;
       const subject = `${volume.shown} lies within ${displayPath(project, path)}`;
@@ -108,14 +112,14 @@ export async function innerMounts(
 }
 
 /** Why the service cannot have this volume inside of the folder. */
-function whyApart(
+function whyNotMountable(
   { project, folders, service, name, isProcess }: ServiceContext,
   folder: string,
   volume: FolderVolume,
   mounts: readonly MountJson[],
 ): string | undefined {
   const { history, uses } = folders;
-  const outer = folders.placeOf(folder);
+  const outer = folders.storageOf(folder);
   if (outer.kind === "volume" && outer.volume.name === nameOfPath(project, outer.volume.path))
     return "an earlier deployment gave each of the two folders a volume, and both are kept";
   if (isProcess) return "a process cannot have a volume";

@@ -20,7 +20,7 @@ import { writeEngineNetwork, writeNetwork } from "../../objects/network.ts";
 import type { EnginePorts } from "../../ports.ts";
 import type { Router } from "../../server/router.ts";
 import { matchesNetwork, networkSelection, parseNetworkFilters } from "./filters.ts";
-import { pruneNetworks, usedNetworks } from "./prune.ts";
+import { pruneNetworks, listUsedNetworkIds } from "./prune.ts";
 
 /** Networks of the swarm and of this node. */
 export function addNetworkHandlers(router: Router): void {
@@ -36,7 +36,7 @@ async function list({ ports, query, request }: Exchange): Promise<Reply> {
   const control = controlOf(ports);
   const filters = parseNetworkFilters(query);
   const ofNode = await listNodeNetworks(ports, request.url ?? "");
-  const used = control && filters.has("dangling") ? await usedNetworks(control) : undefined;
+  const used = control && filters.has("dangling") ? await listUsedNetworkIds(control) : undefined;
   const known = (await control?.listNetworks(networkSelection(filters))) ?? networksOfWorker(ports);
   const ofSwarm = known.filter((network) =>
     matchesNetwork(network, filters, ({ id }) => used?.has(id) ?? true),

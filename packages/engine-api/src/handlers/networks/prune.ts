@@ -21,10 +21,10 @@ export async function pruneNetworks({ ports, query }: Exchange): Promise<Reply> 
   const removed: string[] = [];
   const control = controlOf(ports);
   if (control !== undefined) {
-    const used = await usedNetworks(control);
+    const used = await listUsedNetworkIds(control);
     for (const { id, spec, createdAtMs } of await control.listNetworks()) {
       if (spec.ingress || used.has(id) || !isSelected(spec.labels, createdAtMs)) continue;
-      if (await removeOfSwarm(control, id)) removed.push(spec.name);
+      if (await removeSwarmNetwork(control, id)) removed.push(spec.name);
     }
   }
   for (const { Id, Name, Labels, Created } of await listUnusedNodeNetworks(ports)) {
@@ -35,7 +35,7 @@ export async function pruneNetworks({ ports, query }: Exchange): Promise<Reply> 
 }
 
 /** Returns false if the network is in use by now. */
-async function removeOfSwarm(control: FullControlApi, id: string): Promise<boolean> {
+async function removeSwarmNetwork(control: FullControlApi, id: string): Promise<boolean> {
   try {
     await control.removeNetwork({ id });
     return true;
@@ -47,7 +47,7 @@ async function removeOfSwarm(control: FullControlApi, id: string): Promise<boole
 }
 
 /** Ids of the networks in the specs of all services, and of those with attached containers. */
-export async function usedNetworks(control: FullControlApi): Promise<ReadonlySet<string>> {
+export async function listUsedNetworkIds(control: FullControlApi): Promise<ReadonlySet<string>> {
   const [services, nodes] = await Promise.all([control.listServices(), control.listNodes()]);
   const users = [
     ...services.flatMap(({ service }) => service.spec.task.networks ?? []),

@@ -34,7 +34,7 @@ import { withChosenSignal } from "../../objects/stop-signal.ts";
 import { taskSpec } from "../../objects/task-spec.ts";
 
 /** A value whose parsing is deferred, so that it can be spread over event-loop iterations. */
-const unread: Codec<unknown> = { read: (json) => json, write: (value) => value };
+const unparsed: Codec<unknown> = { read: (json) => json, write: (value) => value };
 
 const dependency = record<StackDependency>("StackDependency", {
   fields: {
@@ -69,8 +69,8 @@ export interface UnparsedStackSpec extends Pick<StackSpec, "secrets" | "configs"
 export const stackSpec: Codec<UnparsedStackSpec> = record<UnparsedStackSpec>("StackSpec", {
   fields: {
     name: field("Name", text),
-    services: field("Services", list(unread)),
-    networks: field("Networks", list(unread)),
+    services: field("Services", list(unparsed)),
+    networks: field("Networks", list(unparsed)),
     secrets: field("Secrets", list(fileSpecs.secret)),
     configs: field("Configs", list(fileSpecs.config)),
   },
@@ -121,10 +121,10 @@ export async function readDeployRequest({ request, params }: Exchange): Promise<
 
 /** @throws EngineApiError 400, 501 */
 export async function readStackSpec(spec: UnparsedStackSpec): Promise<StackSpec> {
-  const turns = createTimeSlicer(LIST_TURN_MS);
+  const timeSlicer = createTimeSlicer(LIST_TURN_MS);
   const services: StackSpec["services"][number][] = [];
   for (const [at, json] of spec.services.entries()) {
-    await turns.pause();
+    await timeSlicer.pause();
     services.push(readService(json, `Spec.Services[${at}]`));
   }
   const networks = spec.networks.map((json, at) => networkSpec.read(json, `Spec.Networks[${at}]`));

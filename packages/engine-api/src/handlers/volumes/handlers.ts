@@ -17,7 +17,7 @@ import { EngineApiError, toApiError, withContext } from "../../errors.ts";
 import { limitIdleUpload, streamBody } from "../../http/body.ts";
 import { empty, type Exchange, json, type JsonReply } from "../../http/exchange.ts";
 import { strictBooleanParameter } from "../../http/query.ts";
-import { signalOf } from "../../http/stream-writer.ts";
+import { abortSignalOnClose } from "../../http/stream-writer.ts";
 import { escapeControls } from "../../json/escape-controls.ts";
 import { VOLUME_UPLOAD_IDLE_MS_MAX, VOLUME_COPY_METHOD_WAIT_MS } from "../../limits.ts";
 import { findId } from "../../lookups/objects.ts";
@@ -139,14 +139,16 @@ async function readVolumeJson(
 
 /** Returns warnings about a node's copy method. Never rejects: the move has started, and reports its own errors. */
 async function fetchCopyWarnings(exchange: Exchange, nodeId: string): Promise<string[]> {
-  const ask = async (): Promise<string[]> => {
+  const queryNode = async (): Promise<string[]> => {
     const { node, access } = await openNodeVolumes(exchange, nodeId);
-    const way = await chooseCopyMethod(access);
-    return way.name === "engine" ? [engineWarning(node, way.reason)] : [];
+    const copyMethod = await chooseCopyMethod(access);
+    return copyMethod.name === "engine" ? [engineWarning(node, copyMethod.reason)] : [];
   };
   const unknown = [`Node ${nodeId} has not said whether it keeps extended attributes and ACLs.`];
-  const late = delay(VOLUME_COPY_METHOD_WAIT_MS, unknown, { signal: signalOf(exchange.response) });
-  return Promise.race([ask(), late]).catch(() => unknown);
+  const late = delay(VOLUME_COPY_METHOD_WAIT_MS, unknown, {
+    signal: abortSignalOnClose(exchange.response),
+  });
+  return Promise.race([queryNode(), late]).catch(() => unknown);
 }
 
 /** Imports an archive through a staging volume, so that a failed upload stops no task and replaces nothing. */
@@ -172,16 +174,17 @@ async function importVolume(
   const uploadId = newId();
   const labels = (await readVolumeLabels(exchange, name)) ?? existing?.labels ?? {};
   const options = { moveId: uploadId, attempt: 0, labels };
-  const way = await chooseCopyMethod(access);
-  if (isRestore && way.name !== "changes")
+  const copyMethod = await chooseCopyMethod(access);
+  if (isRestore && copyMethod.name !== "changes")
     throw new EngineApiError(
       409,
-      `node ${hostnameOf(node)} cannot set the current data aside, because ${way.reason}. Nothing changed.`,
+      `node ${hostnameOf(node)} cannot set the current data aside, because ${copyMethod.reason}. Nothing changed.`,
     );
-  const warnings = way.name === "engine" ? [engineWarning(node, way.reason)] : [];
+  const warnings = copyMethod.name === "engine" ? [engineWarning(node, copyMethod.reason)] : [];
   limitIdleUpload(request, VOLUME_UPLOAD_IDLE_MS_MAX);
   await streamBody(request, async (archive) => {
-    if (way.name !== "engine") warnings.push(...(await way.files.stage(name, archive, options)));
+    if (copyMethod.name !== "engine")
+      warnings.push(...(await copyMethod.files.stage(name, archive, options)));
     else
       await access.write(stagingVolumeName(uploadId), validateArchiveStream(archive), {
         ...options,

@@ -4,7 +4,7 @@ import { pathOfPin } from "@waggle/swarm-state/internal";
 import { requireControl } from "../../control/control.ts";
 import { EngineApiError, unimplemented } from "../../errors.ts";
 import type { Exchange } from "../../http/exchange.ts";
-import { signalOf } from "../../http/stream-writer.ts";
+import { abortSignalOnClose } from "../../http/stream-writer.ts";
 import { findById } from "../../lookups/objects.ts";
 import type { EnginePorts } from "../../ports.ts";
 
@@ -15,7 +15,7 @@ export async function openNodeVolumes(
 ): Promise<{ readonly node: Node; readonly access: VolumeAccess }> {
   const { node } = (await findById(nodeId, (id) => requireControl(ports).getNode(id))) ?? {};
   if (node !== undefined && node.status.state !== "down")
-    return { node, access: await connectNodeVolumes(ports, node, signalOf(response)) };
+    return { node, access: await connectNodeVolumes(ports, node, abortSignalOnClose(response)) };
   const fate = node === undefined ? `${nodeId} was removed` : `${hostnameOf(node)} is down`;
   throw new EngineApiError(
     409,

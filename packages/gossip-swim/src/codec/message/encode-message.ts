@@ -11,21 +11,21 @@ import { writeIndirectPing, writePing } from "./ping.ts";
  * that a waiting message does not keep a large buffer in memory. All callers share them; no state remains between
  * calls.
  */
-const sentPacker = new Packer(8192);
-const keptPacker = new Packer(1024);
+const immediatePacker = new Packer(8192);
+const gossipPacker = new Packer(1024);
 
 /**
  * Encodes a message with its type byte, byte for byte as memberlist does. The result is a complete packet, or a part
  * for `packParts`. Do not modify the bytes or transfer their buffer, because other messages share it.
  */
 export function encodeMessage(message: PacketMessage): Uint8Array {
-  const packer = isKept(message) ? keptPacker : sentPacker;
+  const packer = isGossiped(message) ? gossipPacker : immediatePacker;
   packer.begin();
   writeMessage(packer, message);
   return packer.take();
 }
 
-function isKept({ type }: PacketMessage): boolean {
+function isGossiped({ type }: PacketMessage): boolean {
   switch (type) {
     case "ping":
     case "indirect-ping":

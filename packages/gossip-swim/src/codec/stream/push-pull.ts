@@ -28,7 +28,7 @@ export function writePushPull(packer: Packer, message: PushPullMessage): void {
 }
 
 /** Counts what was skipped in a message. */
-export interface Dropped {
+export interface DropCounter {
   entries: number;
 }
 
@@ -36,7 +36,10 @@ export interface Dropped {
  * Reads a push/pull after its type byte. Skips and counts invalid members.
  * @throws CodecError if the header is invalid or announces too much
  */
-export function* readPushPull(queue: ByteQueue, dropped: Dropped): Incremental<PushPullMessage> {
+export function* readPushPull(
+  queue: ByteQueue,
+  dropped: DropCounter,
+): Incremental<PushPullMessage> {
   const start = yield* queue.value();
   const { isJoin, nodes, userStateLength } = readHeader(queue.bytes, start, queue.start);
   const entries: StateEntry[] = [];

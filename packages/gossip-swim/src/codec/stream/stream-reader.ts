@@ -7,7 +7,7 @@ import type { StreamMessage } from "../wire-messages.ts";
 import { ByteQueue, type Incremental } from "./byte-queue.ts";
 import { readError } from "./error.ts";
 import { readExtension } from "./extension.ts";
-import { type Dropped, readPushPull } from "./push-pull.ts";
+import { type DropCounter, readPushPull } from "./push-pull.ts";
 import { readUser } from "./user.ts";
 
 /** Assembles the single message of a stream. A message of more than `bytesMax` bytes, compressed or not, is `too-large`. */
@@ -52,12 +52,12 @@ export class StreamReader {
 function* readMessage(
   queue: ByteQueue,
   bytesMax: number,
-  dropped: Dropped,
+  dropped: DropCounter,
 ): Incremental<StreamMessage> {
   const type = yield* readType(queue);
   if (type !== messageTypes.compress) return yield* readPlain(type, queue, bytesMax, dropped);
   const start = yield* queue.value();
-  const plain = understood(readCompressed(queue.bytes, start, queue.start, bytesMax));
+  const plain = throwIfInvalid(readCompressed(queue.bytes, start, queue.start, bytesMax));
   const inner = new ByteQueue(plain);
   const innerType = yield* readType(inner);
   const { done, value } = readPlain(innerType, inner, bytesMax, dropped).next();
@@ -74,18 +74,18 @@ function* readPlain(
   type: number,
   queue: ByteQueue,
   bytesMax: number,
-  dropped: Dropped,
+  dropped: DropCounter,
 ): Incremental<StreamMessage> {
   switch (type) {
     case messageTypes.pushPull:
       return yield* readPushPull(queue, dropped);
     case messageTypes.ping: {
       const start = yield* queue.value();
-      return understood(readPing(queue.bytes, start, queue.start));
+      return throwIfInvalid(readPing(queue.bytes, start, queue.start));
     }
     case messageTypes.ack: {
       const start = yield* queue.value();
-      return understood(readAck(queue.bytes, start, queue.start));
+      return throwIfInvalid(readAck(queue.bytes, start, queue.start));
     }
     case messageTypes.user:
       return yield* readUser(queue);
@@ -98,7 +98,7 @@ function* readPlain(
   }
 }
 
-function understood<Message extends object>(message: Message | CodecErrorCode): Message {
+function throwIfInvalid<Message extends object>(message: Message | CodecErrorCode): Message {
   if (typeof message === "string") throw new CodecError(message, "the message is invalid");
   return message;
 }

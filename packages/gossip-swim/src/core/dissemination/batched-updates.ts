@@ -1,6 +1,6 @@
 import { BroadcastQueue } from "./queue.ts";
 
-interface HandedOver {
+interface DelegatedUpdate {
   readonly part: Uint8Array;
   readonly untilMs: number;
 }
@@ -10,7 +10,7 @@ export class BatchedUpdates {
   /** On the distributor: updates queued for the next batch. */
   readonly collected: BroadcastQueue = new BroadcastQueue();
   /** On other members: updates sent to the distributor for delivery. */
-  readonly handedOver: Map<string, HandedOver> = new Map<string, HandedOver>();
+  readonly handedOver: Map<string, DelegatedUpdate> = new Map<string, DelegatedUpdate>();
   /** Updates received in batches, retained until the ring successor is known to have them. */
   received: BroadcastQueue = new BroadcastQueue();
   /** Whether the current packet is a batch. If so, its updates about other members go directly into `received`. */

@@ -27,21 +27,21 @@ export class BatchDistributor {
 
   /** Schedules the next batch; called after every input. After an idle period, the batch is sent immediately. */
   wake(): void {
-    const { size, lowPrioritySize: patientSize } = this.#ctx.batched.collected;
+    const { size, lowPrioritySize } = this.#ctx.batched.collected;
     if (size === 0 || this.#delivery !== undefined) return;
-    const { config, nowMs, slowdown, intervalScale: stretch } = this.#ctx;
+    const { config, nowMs, slowdown, intervalScale } = this.#ctx;
     // Each batch costs a packet for each member, so joins wait for longer in a larger cluster.
-    const forJoins = (config.joinGossipRounds ?? 1) * Math.max(1, stretch / 2);
-    const intervals = size > patientSize ? 1 : forJoins;
-    const gapMs = config.gossipIntervalMs * Math.max(intervals, slowdown, stretch);
+    const forJoins = (config.joinGossipRounds ?? 1) * Math.max(1, intervalScale / 2);
+    const intervals = size > lowPrioritySize ? 1 : forJoins;
+    const gapMs = config.gossipIntervalMs * Math.max(intervals, slowdown, intervalScale);
     const dueMs = Math.max(nowMs, this.#deliveredMs + gapMs);
     if (dueMs >= this.#dueMs) return;
     this.#dueMs = dueMs;
     this.#round.set(dueMs - nowMs);
   }
 
-  onTimer(turn: number): void {
-    if (!this.#round.isDue(turn)) return;
+  onTimer(generation: number): void {
+    if (!this.#round.isDue(generation)) return;
     const { roster, nowMs } = this.#ctx;
     const { packets, receivers } = (this.#delivery ??= this.#nextDelivery());
     for (const slot of receivers.splice(0, batchPacketsPerTurnMax / packets.length)) {

@@ -31,8 +31,8 @@ export class Gossip {
     this.#schedule();
   }
 
-  onTimer(turn: number): void {
-    if (!this.#round.isDue(turn)) return;
+  onTimer(generation: number): void {
+    if (!this.#round.isDue(generation)) return;
     this.sendRound();
     this.#intervals = Infinity;
     this.wake();

@@ -34,7 +34,7 @@ export class BroadcastQueue {
    */
   readonly #tiers: Map<string, Broadcast>[] = [];
   readonly #byKey = new Map<string, Broadcast>();
-  readonly #patient = new Set<string>();
+  readonly #lowPriority = new Set<string>();
   readonly #firstKey: string | undefined;
   /** Called with the key when a message was sent for the last time. Not called when it is replaced. */
   onFinished: (key: string) => void = () => undefined;
@@ -53,7 +53,7 @@ export class BroadcastQueue {
 
   /** Number of low-priority messages, which need not spread quickly. */
   get lowPrioritySize(): number {
-    return this.#patient.size;
+    return this.#lowPriority.size;
   }
 
   has(key: string): boolean {
@@ -62,7 +62,7 @@ export class BroadcastQueue {
 
   put(key: string, part: Uint8Array, isLowPriority = false): void {
     this.remove(key);
-    if (isLowPriority) this.#patient.add(key);
+    if (isLowPriority) this.#lowPriority.add(key);
     const broadcast = { key, part, sent: 0 };
     this.#byKey.set(key, broadcast);
     this.#tierOf(broadcast).set(key, broadcast);
@@ -74,7 +74,7 @@ export class BroadcastQueue {
     if (broadcast === undefined) return undefined;
     this.#tierOf(broadcast).delete(key);
     this.#byKey.delete(key);
-    this.#patient.delete(key);
+    this.#lowPriority.delete(key);
     return broadcast.part;
   }
 
@@ -94,16 +94,16 @@ export class BroadcastQueue {
    */
   take(parts: Uint8Array[], freeBytes: number, limit: number | undefined): number {
     let leftBytes = freeBytes;
-    let misfits = 0;
+    let skipped = 0;
     const taken: Broadcast[] = [];
     for (const tier of this.#tiers) {
       if (tier.size === 0) continue;
       for (const broadcast of tier.values()) {
-        if (leftBytes < PART_BYTES_MIN || misfits > SKIPPED_MAX || parts.length >= packetPartsMax)
+        if (leftBytes < PART_BYTES_MIN || skipped > SKIPPED_MAX || parts.length >= packetPartsMax)
           break;
         const bytes = broadcast.part.length + partOverheadBytes;
         if (bytes > leftBytes) {
-          misfits += 1;
+          skipped += 1;
           continue;
         }
         leftBytes -= bytes;

@@ -39,7 +39,7 @@ const META_DIGEST_BYTES = 14;
 
 /** Returns the meta for the announcement: its digest if the meta is too large. */
 export function announcedMeta(meta: Uint8Array): Uint8Array {
-  return meta.length > metaAnnouncedBytesMax ? markerOf(meta) : meta;
+  return meta.length > metaAnnouncedBytesMax ? metaDigestOf(meta) : meta;
 }
 
 /** Whether meta is the digest of larger meta that must be fetched. */
@@ -49,9 +49,9 @@ export function isMetaDigest(meta: Uint8Array): boolean {
   return length > metaAnnouncedBytesMax && length <= metaBytesMax;
 }
 
-export function markerOf(meta: Uint8Array): Uint8Array {
-  const marker = new Uint8Array(META_DIGEST_BYTES);
-  const view = new DataView(marker.buffer);
+export function metaDigestOf(meta: Uint8Array): Uint8Array {
+  const digest = new Uint8Array(META_DIGEST_BYTES);
+  const view = new DataView(digest.buffer);
   let [first, second] = [0x811c9dc5, 0x9dc5811c];
   for (const byte of meta) {
     first = Math.imul(first ^ byte, 0x01000193);
@@ -61,5 +61,5 @@ export function markerOf(meta: Uint8Array): Uint8Array {
   view.setUint32(2, meta.length);
   view.setUint32(6, first);
   view.setUint32(10, second);
-  return marker;
+  return digest;
 }

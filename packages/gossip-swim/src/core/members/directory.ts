@@ -28,7 +28,7 @@ export class Directory {
   readonly #latest: AnnouncementId[] = [];
   readonly #announcements: (Announcement | undefined)[] = [];
   readonly #addresses: (Address | undefined)[] = [];
-  readonly #marks: number[] = [];
+  readonly #contentHashes: number[] = [];
   readonly #announcementUsers: number[] = [];
   readonly #freeIds: AnnouncementId[] = [];
 
@@ -74,15 +74,15 @@ export class Directory {
     if (isKnown) return id;
     this.#announcements[id] = announcement;
     this.#addresses[id] = undefined;
-    this.#marks[id] = hashOfBytes(announcement.meta) ^ hashOfBytes(announcement.versions);
+    this.#contentHashes[id] = hashOfBytes(announcement.meta) ^ hashOfBytes(announcement.versions);
     this.#latest[slot] = id;
     return id;
   }
 
   releaseSaying(slot: Slot, id: AnnouncementId): void {
-    const sayers = (this.#announcementUsers[id] ?? 0) - 1;
-    this.#announcementUsers[id] = sayers;
-    if (sayers > 0) return;
+    const references = (this.#announcementUsers[id] ?? 0) - 1;
+    this.#announcementUsers[id] = references;
+    if (references > 0) return;
     this.#announcements[id] = undefined;
     this.#addresses[id] = undefined;
     this.#freeIds.push(id);
@@ -101,7 +101,7 @@ export class Directory {
 
   /** A 32-bit hash of meta and versions, the same on all nodes. */
   markOf(id: AnnouncementId): number {
-    return this.#marks[id] ?? 0;
+    return this.#contentHashes[id] ?? 0;
   }
 
   #open(name: string): Slot {

@@ -29,7 +29,7 @@ export interface MembershipHooks {
 /** Applies messages about other members. Member state changes only here. */
 export class Membership {
   /** The history of each member's most recent suspicion, by name. */
-  readonly #stories = new BoundedMap<string, SuspicionStory>(suspicionHistoriesMax);
+  readonly #histories = new BoundedMap<string, SuspicionStory>(suspicionHistoriesMax);
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
   readonly #self: LocalMember;
@@ -47,10 +47,10 @@ export class Membership {
     return roster.snapshotOf(slot, largeMeta.metaOf(slot, roster.announcementOf(slot)));
   }
 
-  storyOf(name: string): SuspicionStory | undefined {
+  historyOf(name: string): SuspicionStory | undefined {
     const slot = this.#ctx.roster.find(name);
     const open = slot === undefined ? undefined : this.#suspicions.about(slot);
-    if (open === undefined) return this.#stories.get(name);
+    if (open === undefined) return this.#histories.get(name);
     return { ...open, endedMs: undefined, outcome: { type: "open" } };
   }
 
@@ -90,7 +90,7 @@ export class Membership {
     roster.setState(slot, "suspect", nowMs);
     this.#suspicions.start(slot, from);
     if (!isLocal) this.#ctx.broadcast(name, rumour);
-    else if (from === this.#ctx.localName) this.#askWitnesses(slot, rumour);
+    else if (from === this.#ctx.localName) this.#requestConfirmations(slot, rumour);
     if (isNew) {
       this.#ctx.notify({ type: "suspect", member: this.memberAt(slot), by: from, reason });
     }
@@ -126,7 +126,7 @@ export class Membership {
     const suspectedMs = this.#endSuspicion(slot, outcome);
     // The member died without a suspicion on this node, so the history of an older suspicion must not explain its death.
     if (suspectedMs === undefined && !hasLeft)
-      this.#stories.set(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
+      this.#histories.set(name, { accusers: [from], startedMs: nowMs, endedMs: nowMs, outcome });
     roster.setState(slot, hasLeft ? "left" : "dead", nowMs);
     this.#ctx.broadcast(name, rumour);
     const member = this.memberAt(slot);
@@ -201,7 +201,7 @@ export class Membership {
   }
 
   /** Sends a suspicion to the suspect, and to twice as many members as have to confirm it. */
-  #askWitnesses(slot: Slot, suspicion: SuspectMessage): void {
+  #requestConfirmations(slot: Slot, suspicion: SuspectMessage): void {
     const { roster, order, config } = this.#ctx;
     const count = 2 * config.suspicionConfirmations;
     const witnesses = order.sample(count, (other) => roster.isAlive(other));
@@ -263,11 +263,12 @@ export class Membership {
       type: "refuted",
       incarnation: received.incarnation,
     });
-    if (suspectedMs !== undefined) this.#ctx.pace.noticeRefutation(nowMs);
+    if (suspectedMs !== undefined) this.#ctx.cpuPressure.noticeRefutation(nowMs);
     if (previous !== "alive") roster.setState(slot, "alive", nowMs);
     const isSame = isAtSameAddress(known, received) && isSameMeta(known, received);
-    const isOfPace = isSame && previous === "alive" && known.extensions !== received.extensions;
-    this.#spreadAnnouncement(slot, isOfPace);
+    const isSlowdownChange =
+      isSame && previous === "alive" && known.extensions !== received.extensions;
+    this.#spreadAnnouncement(slot, isSlowdownChange);
     if (suspectedMs !== undefined && this.#ctx.keepsSuspicionsLocal)
       sendToDistributor(this.#ctx, received.name);
     const member = this.memberAt(slot);
@@ -291,7 +292,7 @@ export class Membership {
     const suspicion = this.#suspicions.stop(slot);
     const { roster, nowMs } = this.#ctx;
     if (suspicion === undefined) return undefined;
-    this.#stories.set(roster.nameOf(slot), { ...suspicion, endedMs: nowMs, outcome });
+    this.#histories.set(roster.nameOf(slot), { ...suspicion, endedMs: nowMs, outcome });
     return nowMs - suspicion.startedMs;
   }
 

@@ -47,7 +47,7 @@ interface Relay {
   readonly wantsNack: boolean;
 }
 
-interface ProberParts {
+interface ProberDependencies {
   readonly membership: Membership;
   readonly suspicions: Suspicions;
   readonly streams: Streams;
@@ -56,7 +56,7 @@ interface ProberParts {
 /** The failure detector. Probes one member per interval in round-robin order, the ring successor, and any member on request. */
 export class Prober {
   readonly #ctx: Context;
-  readonly #parts: ProberParts;
+  readonly #deps: ProberDependencies;
   readonly #round: RoundTimer;
   /** Relayed pings by this node's own sequence number. */
   readonly #relays = new BoundedMap<number, Relay>(relaysMax);
@@ -65,11 +65,11 @@ export class Prober {
   readonly neighbour: Neighbour;
   #sequence: number;
   /** The last round-robin probe target. */
-  #inTurn: Slot | undefined;
+  #roundRobinTarget: Slot | undefined;
 
-  constructor(ctx: Context, parts: ProberParts) {
+  constructor(ctx: Context, deps: ProberDependencies) {
     this.#ctx = ctx;
-    this.#parts = parts;
+    this.#deps = deps;
     this.#round = new RoundTimer(ctx, "probe-round");
     this.neighbour = new Neighbour(ctx.roster);
     this.#sequence = Math.floor(ctx.random.next() * 2 ** 32);
@@ -81,8 +81,8 @@ export class Prober {
   }
 
   #intervalMs(): number {
-    const { config, slowdown, intervalScale: stretch } = this.#ctx;
-    return Math.max(slowdown, stretch) * config.probeIntervalMs;
+    const { config, slowdown, intervalScale } = this.#ctx;
+    return Math.max(slowdown, intervalScale) * config.probeIntervalMs;
   }
 
   /** Ends the rounds and drops all probes without a verdict. */
@@ -92,19 +92,19 @@ export class Prober {
     this.#round.stop();
   }
 
-  round(turn: number): void {
-    if (!this.#round.isDue(turn)) return;
+  round(generation: number): void {
+    if (!this.#round.isDue(generation)) return;
     const { config, order, roster, slowdown } = this.#ctx;
     this.#round.set(this.#intervalMs());
-    this.#parts.membership.remindSuspects();
+    this.#deps.membership.remindSuspects();
     if (!config.parallelProbes && this.#probed.size > 0) return;
     const onLap = (): void => {
-      this.#parts.membership.reap();
+      this.#deps.membership.reap();
     };
-    const isResting = config.neighbourProbe && (this.#parts.suspicions.size === 0 || slowdown > 1);
-    if (!isResting || turn % (config.restingProbeRounds ?? 1) === 0) {
-      this.#inTurn = order.next((slot) => roster.isActive(slot), onLap);
-      if (this.#inTurn !== undefined) this.#begin(this.#inTurn);
+    const isResting = config.neighbourProbe && (this.#deps.suspicions.size === 0 || slowdown > 1);
+    if (!isResting || generation % (config.restingProbeRounds ?? 1) === 0) {
+      this.#roundRobinTarget = order.next((slot) => roster.isActive(slot), onLap);
+      if (this.#roundRobinTarget !== undefined) this.#begin(this.#roundRobinTarget);
     }
     const next = config.neighbourProbe ? this.neighbour.get() : undefined;
     if (next !== undefined) this.#begin(next);
@@ -146,8 +146,8 @@ export class Prober {
     if (this.#probed.has(slot)) return true;
     const { config, roster, health, nowMs } = this.#ctx;
     if (!roster.isActive(slot)) return false;
-    const patience = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.ackTimeoutScale;
-    const factor = Math.max(this.#ctx.slowdownWith(slot), patience);
+    const timeoutScale = isUrgent || !roster.isAlive(slot) ? 1 : this.#ctx.ackTimeoutScale;
+    const factor = Math.max(this.#ctx.slowdownWith(slot), timeoutScale);
     const sequence = this.#nextSequence();
     const allowedMs = config.probeIntervalMs * Math.max(health.factor, factor);
     this.#probes.set(sequence, {
@@ -215,7 +215,7 @@ export class Prober {
       this.onAck(answer);
       return true;
     };
-    this.#parts.streams.open(roster.addressOf(slot), ping, { onAnswer, timeoutMs: leftMs });
+    this.#deps.streams.open(roster.addressOf(slot), ping, { onAnswer, timeoutMs: leftMs });
   }
 
   deadline(sequence: number): void {
@@ -226,7 +226,7 @@ export class Prober {
     this.#probed.delete(probe.slot);
     if (probe.nacksExpected === 0) health.worsen();
     this.#ctx.schedule({ kind: "nacks-due", sequence }, this.#ctx.slowdown * config.lateNacksMs);
-    this.#parts.membership.suspect(probe.slot, probe.incarnation, "no-answer");
+    this.#deps.membership.suspect(probe.slot, probe.incarnation, "no-answer");
     this.#probeBeyondSuspects();
   }
 
@@ -249,9 +249,9 @@ export class Prober {
     const probe = this.#probes.get(sequence);
     if (probe !== undefined) {
       this.#probes.delete(sequence);
-      this.#ctx.pace.noticeAck(probe.slot, slowdownIn(payload), nowMs);
+      this.#ctx.cpuPressure.noticeAck(probe.slot, slowdownIn(payload), nowMs);
       // Even after the verdict, an ack shows that the suspect is alive.
-      this.#parts.suspicions.answered(probe.slot);
+      this.#deps.suspicions.answered(probe.slot);
       if (probe.isOver) return;
       this.#probed.delete(probe.slot);
       health.improve();
@@ -271,7 +271,7 @@ export class Prober {
   #compareViews(slot: Slot, payload: Uint8Array): void {
     const { batched, config } = this.#ctx;
     const isSame = hasSameView(this.#ctx, payload);
-    if (slot === this.#inTurn) this.#ctx.isViewShared = isSame;
+    if (slot === this.#roundRobinTarget) this.#ctx.isViewShared = isSame;
     if (!isSame) repeatBatches(this.#ctx, slot);
     else if (!config.neighbourProbe || slot === this.neighbour.get()) batched.forgetReceived();
   }
@@ -284,8 +284,8 @@ export class Prober {
     const { localName, hooks, roster } = this.#ctx;
     if (ping.target !== "" && ping.target !== localName) return;
     const sender = ping.source === undefined ? undefined : roster.find(ping.source.name);
-    const isKin = sender !== undefined && roster.announcementOf(sender).extensions > 0;
-    const payload = hooks.ackPayload?.() ?? (isKin ? ackPayload(this.#ctx) : noBytes);
+    const supportsExtensions = sender !== undefined && roster.announcementOf(sender).extensions > 0;
+    const payload = hooks.ackPayload?.() ?? (supportsExtensions ? ackPayload(this.#ctx) : noBytes);
     const messages: PacketMessage[] = [{ type: "ack", sequence: ping.sequence, payload }];
     if (sender !== undefined && this.#ctx.config.lastPing)
       messages.push(...this.#accusation(sender));

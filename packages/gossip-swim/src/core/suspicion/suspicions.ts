@@ -16,7 +16,7 @@ interface Suspicion {
   notBeforeMs: number;
   /** Time of the last ping before the verdict. */
   pingedMs: number | undefined;
-  turn: number;
+  generation: number;
 }
 
 /** What to do when the timer of a suspicion fires. */
@@ -26,7 +26,7 @@ export type SuspicionAction = "nothing" | "ping" | "declare";
 export class Suspicions {
   readonly #ctx: Context;
   readonly #bySlot = new Map<Slot, Suspicion>();
-  #turns = 0;
+  #lastGeneration = 0;
 
   constructor(ctx: Context) {
     this.#ctx = ctx;
@@ -48,7 +48,7 @@ export class Suspicions {
       confirmations: 0,
       notBeforeMs: 0,
       pingedMs: undefined,
-      turn: 0,
+      generation: 0,
     });
     this.#schedule(slot);
   }
@@ -86,9 +86,9 @@ export class Suspicions {
   }
 
   /** Handles a timer. */
-  fire(slot: Slot, turn: number): SuspicionAction {
+  fire(slot: Slot, generation: number): SuspicionAction {
     const suspicion = this.#bySlot.get(slot);
-    if (suspicion?.turn !== turn) return "nothing";
+    if (suspicion?.generation !== generation) return "nothing";
     if (this.#ctx.slowdown > suspicion.slowdown) {
       suspicion.slowdown = this.#ctx.slowdown;
       this.#schedule(slot);
@@ -140,7 +140,7 @@ export class Suspicions {
       if (pingedMs === undefined) dueMs -= slowdown * config.probeTimeoutMs;
       else dueMs = Math.max(dueMs, pingedMs + slowdown * config.probeTimeoutMs);
     }
-    suspicion.turn = this.#turns += 1;
-    this.#ctx.schedule({ kind: "suspicion", slot, turn: suspicion.turn }, dueMs - nowMs);
+    suspicion.generation = this.#lastGeneration += 1;
+    this.#ctx.schedule({ kind: "suspicion", slot, turn: suspicion.generation }, dueMs - nowMs);
   }
 }

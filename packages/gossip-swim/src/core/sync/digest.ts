@@ -20,20 +20,20 @@ export function digestMessage({ roster }: Context): ExtensionMessage {
 
 /** Responds to a digest with the members of the buckets that differ, if any. Returns undefined if the digest is invalid. */
 export function answerDigest(ctx: Context, digest: Uint8Array): ExtensionMessage | undefined {
-  const parts = ctx.roster.digest.compare(digest);
-  if (parts === undefined) return undefined;
-  const isEqual = parts.every((bits) => bits === 0);
-  const body = isEqual ? noBytes : encodeParts(ctx, parts);
+  const buckets = ctx.roster.digest.compare(digest);
+  if (buckets === undefined) return undefined;
+  const isEqual = buckets.every((bits) => bits === 0);
+  const body = isEqual ? noBytes : encodeBuckets(ctx, buckets);
   return { type: "extension", kind: Extension.difference, body };
 }
 
 /** Encodes `one bit per bucket (8 bytes) | the members of those buckets, as a push/pull`. */
-function encodeParts(ctx: Context, parts: Uint8Array): Uint8Array {
-  const isWanted = (slot: Slot): boolean => isInBuckets(parts, ctx.roster.directory.hashOf(slot));
+function encodeBuckets(ctx: Context, buckets: Uint8Array): Uint8Array {
+  const isWanted = (slot: Slot): boolean => isInBuckets(buckets, ctx.roster.directory.hashOf(slot));
   const state = encodeStream(stateMessage(ctx, { isJoin: false, isWanted }), { compress: false });
-  const body = new Uint8Array(parts.length + state.length);
-  body.set(parts);
-  body.set(state, parts.length);
+  const body = new Uint8Array(buckets.length + state.length);
+  body.set(buckets);
+  body.set(state, buckets.length);
   return body;
 }
 
@@ -47,14 +47,14 @@ export function mergeDifference(
   body: Uint8Array,
 ): ExtensionMessage | undefined | false {
   if (body.length === 0) return undefined;
-  const parts = body.subarray(0, DIGEST_BUCKETS / 8);
-  const state = decodeState(ctx, body.subarray(parts.length));
+  const buckets = body.subarray(0, DIGEST_BUCKETS / 8);
+  const state = decodeState(ctx, body.subarray(buckets.length));
   if (state === undefined) return false;
   mergeState(ctx, membership, state);
   const theirs = new Map(state.entries.map((entry) => [entry.announcement.name, entry]));
   const { roster } = ctx;
   const isMissingOnPeer = (slot: Slot): boolean => {
-    if (!isInBuckets(parts, roster.directory.hashOf(slot))) return false;
+    if (!isInBuckets(buckets, roster.directory.hashOf(slot))) return false;
     const entry = theirs.get(roster.nameOf(slot));
     if (entry === undefined) return roster.isActive(slot);
     const isSame = entry.announcement.incarnation === roster.incarnationOf(slot);

@@ -39,11 +39,11 @@ export class MetaFetches {
       if (this.#open >= metaFetchesMax) return;
       this.#wanted.delete(name);
       this.#later.delete(name);
-      this.#ask(name);
+      this.#fetch(name);
     }
   }
 
-  #ask(name: string): void {
+  #fetch(name: string): void {
     const { roster } = this.#ctx;
     const slot = roster.find(name);
     // The member is gone or has small meta now. A later announcement adds it again.

@@ -48,13 +48,13 @@ export class Reconnection {
   #strandedSeeds(): readonly Seed[] {
     if (this.#seeds.length === 0) return this.#seeds;
     const { roster } = this.#ctx;
-    const vacant = new Set(this.#seeds.flatMap(placesOf));
+    const vacant = new Set(this.#seeds.flatMap(addressKeysOf));
     roster.each((slot) => {
       if (slot !== roster.self && roster.isActive(slot)) {
         vacant.delete(addressText(roster.addressOf(slot)));
       }
     });
-    return this.#seeds.filter((seed) => placesOf(seed).every((place) => vacant.has(place)));
+    return this.#seeds.filter((seed) => addressKeysOf(seed).every((place) => vacant.has(place)));
   }
 }
 
@@ -63,6 +63,6 @@ export function addressesOf({ host, port, ips = [host] }: Seed): readonly Addres
   return ips.map((ip) => ({ host: ip, port }));
 }
 
-function placesOf(seed: Seed): readonly string[] {
+function addressKeysOf(seed: Seed): readonly string[] {
   return addressesOf(seed).map(addressText);
 }

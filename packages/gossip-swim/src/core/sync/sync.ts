@@ -59,11 +59,11 @@ export class Sync {
   }
 
   /** Compares digests with a random member, or exchanges the whole state: the latter less often in larger clusters. */
-  syncRound(turn: number): void {
-    if (!this.#syncRound.isDue(turn)) return;
+  syncRound(generation: number): void {
+    if (!this.#syncRound.isDue(generation)) return;
     const { config, hooks, roster, order, random, slowdown, isViewShared } = this.#ctx;
     this.#syncRound.set(
-      this.#spread(Math.max(slowdown, this.#ctx.intervalScale) * config.syncIntervalMs),
+      this.#withJitter(Math.max(slowdown, this.#ctx.intervalScale) * config.syncIntervalMs),
     );
     this.metaFetches.retry();
     this.#ctx.isViewShared = false;
@@ -81,10 +81,10 @@ export class Sync {
     }
   }
 
-  reconnectRound(turn: number): void {
-    if (!this.#reconnectRound.isDue(turn)) return;
-    const { config, intervalScale: stretch } = this.#ctx;
-    this.#reconnectRound.set(this.#spread(stretch * config.reconnectIntervalMs));
+  reconnectRound(generation: number): void {
+    if (!this.#reconnectRound.isDue(generation)) return;
+    const { config, intervalScale } = this.#ctx;
+    this.#reconnectRound.set(this.#withJitter(intervalScale * config.reconnectIntervalMs));
     this.#membership.reap();
     const seed = this.#reconnection.choose();
     if (seed?.ips !== undefined) this.#ctx.emit({ type: "resolve", seed });
@@ -161,7 +161,7 @@ export class Sync {
     return rumours.lowPrioritySize + batched.received.lowPrioritySize > 0;
   }
 
-  #spread(meanMs: number): number {
+  #withJitter(meanMs: number): number {
     return meanMs * 0.9 + this.#ctx.jitter(meanMs * 0.2);
   }
 }

@@ -2,11 +2,11 @@ import { CodecError } from "../../errors.ts";
 import { expressionLengthMax, expressionStepsMax } from "./limits.ts";
 
 /** A part of an expression: maps possible start positions to possible end positions. */
-type Part = (starts: ReadonlySet<number>) => ReadonlySet<number>;
+type Matcher = (starts: ReadonlySet<number>) => ReadonlySet<number>;
 
-const isWord = (letter: string): boolean => /\w/.test(letter);
+const isWord = (character: string): boolean => /\w/.test(character);
 /** Zero-width assertions, which test the characters on both sides of a position. Before the first and after the last one, the character is empty. */
-const edges = new Map<string, (before: string, after: string) => boolean>([
+const assertions = new Map<string, (before: string, after: string) => boolean>([
   ["^", (before) => before === ""],
   ["$", (_before, after) => after === ""],
   ["\\b", (before, after) => isWord(before) !== isWord(after)],
@@ -18,7 +18,7 @@ const groupEnd = /\)/y;
 const or = /\|/y;
 const repetition = /(?:([*+?])|\{(\d+)(,?)(\d*)\})\??/y;
 /** A character, escape or character class. */
-const letterForm = /\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x\w\w|\\.|[^\\[*+?()|]/suy;
+const characterPattern = /\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x\w\w|\\.|[^\\[*+?()|]/suy;
 
 /**
  * Whether a regular expression matches anywhere in a text. The expression comes from the network, and the platform's
@@ -28,72 +28,72 @@ const letterForm = /\[\^?\]?(?:\\.|[^\]\\])*\]|\\[pP]\{\w+\}|\\x\w\w|\\.|[^\\[*+
  */
 export function matchesRegex(text: string, expression: string): boolean {
   if (expression.length > expressionLengthMax) throw tooLarge();
-  const letters = Array.from(text);
-  const anywhere = new Set([...letters.keys(), letters.length]);
-  return new Parser(expression, letters).parse()(anywhere).size > 0;
+  const characters = Array.from(text);
+  const anywhere = new Set([...characters.keys(), characters.length]);
+  return new Parser(expression, characters).parse()(anywhere).size > 0;
 }
 
 class Parser {
   readonly #source: string;
-  readonly #letters: readonly string[];
+  readonly #characters: readonly string[];
   #at = 0;
   #steps = 0;
 
-  constructor(source: string, letters: readonly string[]) {
+  constructor(source: string, characters: readonly string[]) {
     this.#source = source;
-    this.#letters = letters;
+    this.#characters = characters;
   }
 
-  parse(): Part {
+  parse(): Matcher {
     const all = this.#alternatives();
     if (this.#at < this.#source.length) throw this.#unsupported();
     return all;
   }
 
-  #alternatives(): Part {
+  #alternatives(): Matcher {
     const parts = [this.#sequence()];
     while (this.#take(or)) parts.push(this.#sequence());
     return (starts) => new Set(parts.flatMap((part) => [...part(starts)]));
   }
 
-  #sequence(): Part {
-    const parts: Part[] = [];
+  #sequence(): Matcher {
+    const parts: Matcher[] = [];
     while (this.#at < this.#source.length && !"|)".includes(this.#source.charAt(this.#at)))
       parts.push(this.#repeated(this.#atom()));
     return (starts) => parts.reduce((ends, part) => part(ends), starts);
   }
 
-  #atom(): Part {
+  #atom(): Matcher {
     if (this.#take(groupStart)) {
       const inside = this.#alternatives();
       if (!this.#take(groupEnd)) throw this.#unsupported();
       return inside;
     }
     if (this.#take(repetition)) throw this.#unsupported();
-    const form = this.#take(letterForm)?.[0];
+    const form = this.#take(characterPattern)?.[0];
     if (form === undefined) throw this.#unsupported();
-    const letters = this.#letters;
-    const isEdge = edges.get(form);
-    if (isEdge !== undefined)
-      return this.#where((at) => isEdge(letters[at - 1] ?? "", letters[at] ?? ""), 0);
-    const isLetter = this.#letter(form);
-    return this.#where((at) => at < letters.length && isLetter(letters[at] ?? ""), 1);
+    const characters = this.#characters;
+    const assertion = assertions.get(form);
+    if (assertion !== undefined)
+      return this.#where((at) => assertion(characters[at - 1] ?? "", characters[at] ?? ""), 0);
+    const matchesCharacter = this.#character(form);
+    return this.#where((at) => at < characters.length && matchesCharacter(characters[at] ?? ""), 1);
   }
 
   /** Returns a matcher for one character. The platform's engine is safe for that. */
-  #letter(form: string): (letter: string) => boolean {
-    if (/^\\?[^\w\\[.]$|^\w$/su.test(form)) return (letter) => letter === form.slice(-1);
+  #character(form: string): (character: string) => boolean {
+    if (/^\\?[^\w\\[.]$|^\w$/su.test(form)) return (character) => character === form.slice(-1);
     // Only Go has classes such as [[:alpha:]].
     if (form.includes("[:")) throw this.#unsupported();
     try {
       const expression = new RegExp(`^${form}$`, "u");
-      return (letter) => expression.test(letter);
+      return (character) => expression.test(character);
     } catch {
       throw this.#unsupported();
     }
   }
 
-  #repeated(part: Part): Part {
+  #repeated(part: Matcher): Matcher {
     const found = this.#take(repetition);
     if (found === undefined) return part;
     const [, sign, least, comma, most = ""] = found;
@@ -113,16 +113,16 @@ class Parser {
     };
   }
 
-  #again(part: Part, starts: ReadonlySet<number>): ReadonlySet<number> {
+  #again(part: Matcher, starts: ReadonlySet<number>): ReadonlySet<number> {
     this.#count(1);
     return part(starts);
   }
 
-  /** Matches positions where `holds` is true, and consumes `letters` characters. */
-  #where(holds: (at: number) => boolean, letters: 0 | 1): Part {
+  /** Matches positions where `holds` is true, and consumes `characters` characters. */
+  #where(holds: (at: number) => boolean, characters: 0 | 1): Matcher {
     return (starts) => {
       this.#count(starts.size);
-      return new Set([...starts].filter(holds).map((at) => at + letters));
+      return new Set([...starts].filter(holds).map((at) => at + characters));
     };
   }
 

@@ -55,11 +55,11 @@ export class OpenQueries {
   }
 
   handleResponse({ id, time, from, isAck, payload }: Response): void {
-    const question = this.#byId.get(id);
-    if (question?.time !== time) return;
-    const known = isAck ? question.acked : question.answered;
+    const query = this.#byId.get(id);
+    if (query?.time !== time) return;
+    const known = isAck ? query.acked : query.answered;
     if (known.has(from)) return;
     known.add(from);
-    question.onAnswer(isAck ? { type: "ack", from } : { type: "response", from, payload });
+    query.onAnswer(isAck ? { type: "ack", from } : { type: "response", from, payload });
   }
 }

@@ -19,7 +19,7 @@ export interface SerfQuery {
 }
 
 /** Dependencies of the query responder. */
-export interface QueryPorts {
+export interface QueryDependencies {
   /** Name of this node. */
   readonly name: string;
   /** Returns all members, the local one first. */
@@ -45,15 +45,15 @@ const statuses = { alive: 1, leaving: 2, left: 3, failed: 4 } as const;
 
 /** Answers queries, and relays answers of other members, in case the direct response is lost. */
 export class QueryResponder {
-  readonly #ports: QueryPorts;
+  readonly #deps: QueryDependencies;
 
-  constructor(ports: QueryPorts) {
-    this.#ports = ports;
+  constructor(deps: QueryDependencies) {
+    this.#deps = deps;
   }
 
   /** @throws CodecError if a filter is malformed, and any error of the application's handler */
   answer(query: Query): void {
-    const { name: from, member } = this.#ports;
+    const { name: from, member } = this.#deps;
     const tags = member(from)?.tags ?? {};
     if (!matchesFilters(query.filters, { name: from, tags })) return;
     if (query.wantsAck) this.#respond(query, { from, isAck: true, payload: noBytes });
@@ -64,21 +64,21 @@ export class QueryResponder {
   /** Forwards a message. Only to members, so that nobody can use this node to reach other hosts. */
   relay({ to, message }: Relay): void {
     const member = this.#find(to);
-    if (member !== undefined && message.length > 0) this.#ports.sendTo(member.name, message);
+    if (member !== undefined && message.length > 0) this.#deps.sendTo(member.name, message);
   }
 
   #answerOf(query: Query): Uint8Array | undefined {
     const { name, payload, from } = query;
-    if (!name.startsWith(INTERNAL)) return this.#ports.answer({ name, payload, from: from.name });
+    if (!name.startsWith(INTERNAL)) return this.#deps.answer({ name, payload, from: from.name });
     if (name === `${INTERNAL}conflict`) return this.#answerConflict(payload);
     // Apart from key queries, the only other internal query is a ping, which needs just its ack.
-    return answerKeyQuery(query, this.#ports, responseBytesMax - RESPONSE_HEADER_BYTES);
+    return answerKeyQuery(query, this.#deps, responseBytesMax - RESPONSE_HEADER_BYTES);
   }
 
   /** Responds to a name-conflict query, in which one of two nodes with the same name asks which address the others know. */
   #answerConflict(payload: Uint8Array): Uint8Array | undefined {
     const name = decodeText(payload, 0, payload.length);
-    const member = name === this.#ports.name ? undefined : this.#ports.member(name);
+    const member = name === this.#deps.name ? undefined : this.#deps.member(name);
     if (member === undefined) return undefined;
     const [ProtocolMin = 0, ProtocolMax = 0, ProtocolCur = 0, ...delegate] = member.versions;
     const [DelegateMin = 0, DelegateMax = 0, DelegateCur = 0] = delegate;
@@ -95,29 +95,29 @@ export class QueryResponder {
   #respond(query: Query, answer: Answer): void {
     const sender = this.#find(query.from);
     if (sender === undefined) return;
-    if (sender.name === this.#ports.name) {
-      this.#ports.onOwnAnswer({ type: "response", id: query.id, time: query.time, ...answer });
+    if (sender.name === this.#deps.name) {
+      this.#deps.onOwnAnswer({ type: "response", id: query.id, time: query.time, ...answer });
       return;
     }
     const response = encodeResponse(query, answer);
-    this.#ports.sendTo(sender.name, response);
+    this.#deps.sendTo(sender.name, response);
     const wrapped = encodeRelay(query.from, response);
     if (query.relays === 0 || wrapped.length > responseBytesMax) return;
     for (const relay of this.#someOthers(query.relays, sender.name)) {
-      this.#ports.sendTo(relay.name, wrapped);
+      this.#deps.sendTo(relay.name, wrapped);
     }
   }
 
   #someOthers(count: number, sender: string): readonly Member[] {
-    const [, ...others] = this.#ports.members();
-    const able = others.filter(({ name, status }) => status === "alive" && name !== sender);
-    const start = Math.floor(this.#ports.random.next() * able.length);
-    return [...able.slice(start), ...able.slice(0, start)].slice(0, count);
+    const [, ...others] = this.#deps.members();
+    const candidates = others.filter(({ name, status }) => status === "alive" && name !== sender);
+    const start = Math.floor(this.#deps.random.next() * candidates.length);
+    return [...candidates.slice(start), ...candidates.slice(0, start)].slice(0, count);
   }
 
   #find({ name, ip, port }: Destination): Member | undefined {
-    if (name !== "") return this.#ports.member(name);
-    return this.#ports.members().find(({ address }) => {
+    if (name !== "") return this.#deps.member(name);
+    return this.#deps.members().find(({ address }) => {
       const host = ipBytes(address.host);
       return address.port === port && host !== undefined && isSameIp(host, ip);
     });

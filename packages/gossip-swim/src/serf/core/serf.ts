@@ -3,7 +3,7 @@ import type { Member } from "../../member.ts";
 import type { BroadcastOptions } from "../../swim.ts";
 import type { SerfEvent, TaggedMember } from "./member.ts";
 import type { Destination, Intent, Query, UserEvent } from "./messages.ts";
-import { QueryResponder, type QueryPorts } from "./queries.ts";
+import { QueryResponder, type QueryDependencies } from "./queries.ts";
 import { checkQuery, OpenQueries, type OwnQuery, type SerfAnswer } from "./open-queries.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { SwimError } from "../../errors.ts";
@@ -21,8 +21,8 @@ import { decodeUserState, encodeUserState } from "./user-state.ts";
 import { Vivaldi } from "./vivaldi.ts";
 
 /** The interface that Serf needs from the underlying SWIM member. */
-export interface SerfPorts extends Omit<
-  QueryPorts,
+export interface SerfDependencies extends Omit<
+  QueryDependencies,
   "members" | "member" | "onKeysChange" | "onOwnAnswer"
 > {
   /** All members that SWIM knows, the local one first. */
@@ -37,7 +37,7 @@ export interface SerfPorts extends Omit<
  * no timers. Messages may arrive in any order, repeatedly, or never.
  */
 export class Serf {
-  readonly #ports: SerfPorts;
+  readonly #deps: SerfDependencies;
   readonly #clock = new LamportClock();
   readonly #statuses = new Statuses();
   readonly #events = new RecentMessages<UserEvent>(
@@ -45,34 +45,34 @@ export class Serf {
   );
   /** Ids of queries, which distinguish those with the same time. */
   readonly #queries = new RecentMessages<number>((a, b) => a === b);
-  readonly #answers: QueryResponder;
-  readonly #questions = new OpenQueries();
+  readonly #responder: QueryResponder;
+  readonly #openQueries = new OpenQueries();
   readonly #vivaldi: Vivaldi;
   #isLeaving = false;
   #hasMerged = false;
 
-  constructor(ports: SerfPorts) {
-    this.#ports = ports;
-    this.#vivaldi = new Vivaldi(ports.random);
-    this.#answers = new QueryResponder({
-      ...ports,
+  constructor(deps: SerfDependencies) {
+    this.#deps = deps;
+    this.#vivaldi = new Vivaldi(deps.random);
+    this.#responder = new QueryResponder({
+      ...deps,
       members: () => this.members(),
       member: (name) => this.member(name),
-      onKeysChange: () => ports.notify({ type: "keys" }),
+      onKeysChange: () => deps.notify({ type: "keys" }),
       onOwnAnswer: (response) => {
-        this.#questions.handleResponse(response);
+        this.#openQueries.handleResponse(response);
       },
     });
-    this.#statuses.join(ports.name, 0);
+    this.#statuses.join(deps.name, 0);
   }
 
   /** Returns all members, the local one first, except those that an operator removed. */
   members(): TaggedMember[] {
-    return this.#ports.members().flatMap((member) => this.#tagged(member) ?? []);
+    return this.#deps.members().flatMap((member) => this.#tagged(member) ?? []);
   }
 
   member(name: string): TaggedMember | undefined {
-    const member = this.#ports.member(name);
+    const member = this.#deps.member(name);
     return member && this.#tagged(member);
   }
 
@@ -86,10 +86,10 @@ export class Serf {
     const status = isEnd ? this.#statuses.markGone(name) : this.#statuses.get(name);
     if (before === undefined || status === undefined) return;
     const member = { ...before, status };
-    if (!isEnd) this.#ports.notify({ ...event, member });
-    else if (status === "left") this.#ports.notify({ type: "leave", member });
+    if (!isEnd) this.#deps.notify({ ...event, member });
+    else if (status === "left") this.#deps.notify({ type: "leave", member });
     // Serf treats a leave without a leave intent as a failure.
-    else this.#ports.notify({ type: "failed", member, by: "by" in event ? event.by : name });
+    else this.#deps.notify({ type: "failed", member, by: "by" in event ? event.by : name });
   }
 
   /** Handles a message from a member or from gossip. @throws CodecError, and any error of the application's handler */
@@ -107,14 +107,14 @@ export class Serf {
       case "query":
         if (!this.#queries.add(message.time, message.id)) return;
         if (!message.isDirect) this.#forward(bytes);
-        this.#answers.answer(message);
+        this.#responder.answer(message);
         return;
       case "response":
         // Only from members, which limits the number of responses.
-        if (this.member(message.from) !== undefined) this.#questions.handleResponse(message);
+        if (this.member(message.from) !== undefined) this.#openQueries.handleResponse(message);
         return;
       case "relay":
-        this.#answers.relay(message);
+        this.#responder.relay(message);
         return;
       case undefined:
     }
@@ -133,7 +133,7 @@ export class Serf {
 
   /** Returns Serf's part of a state exchange. */
   userState(): Uint8Array {
-    const { member } = this.#ports;
+    const { member } = this.#deps;
     this.#statuses.retainMembers((name) => member(name) !== undefined);
     return encodeUserState({
       time: this.#clock.time,
@@ -161,8 +161,8 @@ export class Serf {
   }
 
   /** Broadcasts a join intent, which overrides earlier leave intents of this node. Does nothing while it is leaving. */
-  stay(): void {
-    if (!this.#isLeaving) this.#ports.broadcast(this.#createIntent("join"));
+  broadcastJoinIntent(): void {
+    if (!this.#isLeaving) this.#deps.broadcast(this.#createIntent("join"));
   }
 
   /** Starts to leave. Returns the message to broadcast before SWIM leaves. */
@@ -181,39 +181,39 @@ export class Serf {
     const message = encodeSerf(serfTypes.event, fields);
     checkSize(message, "an event");
     this.#handleEvent({ type: "event", time, name, payload, coalesce });
-    this.#ports.broadcast(message);
+    this.#deps.broadcast(message);
   }
 
   /**
-   * Sends a query to all matching members, and reports their responses until `stopAsking`. Pass the result to `answer`,
+   * Sends a query to all matching members, and reports their responses until `stopQuery`. Pass the result to `answer`,
    * so that this node answers too.
    * @throws SwimError `invalid-argument` if it is too large for gossip
    */
-  ask(asked: OwnQuery, onAnswer: (answer: SerfAnswer) => void): Query {
+  startQuery(asked: OwnQuery, onAnswer: (answer: SerfAnswer) => void): Query {
     checkQuery(asked);
     const { name, payload, wantsAck, relays } = asked;
     const query: Query = {
       ...{ type: "query", name, payload, wantsAck, relays, isDirect: false },
       time: this.#queries.clock.time,
-      id: Math.floor(this.#ports.random.next() * 2 ** 32),
+      id: Math.floor(this.#deps.random.next() * 2 ** 32),
       filters: encodeFilters(asked),
       from: this.#ownDestination(),
     };
     const message = encodeQuery(query, asked.timeoutMs);
     checkSize(message, "a query");
     this.#queries.add(query.time, query.id);
-    this.#questions.open(query, onAnswer);
-    this.#ports.broadcast(message);
+    this.#openQueries.open(query, onAnswer);
+    this.#deps.broadcast(message);
     return query;
   }
 
   /** Answers this node's own query. @throws like `handleMessage` */
   answer(query: Query): void {
-    this.#answers.answer(query);
+    this.#responder.answer(query);
   }
 
-  stopAsking(query: Query): void {
-    this.#questions.close(query);
+  stopQuery(query: Query): void {
+    this.#openQueries.close(query);
   }
 
   #tagged(member: Member): TaggedMember | undefined {
@@ -222,13 +222,13 @@ export class Serf {
   }
 
   #ownDestination(): Destination {
-    const { name, member } = this.#ports;
+    const { name, member } = this.#deps;
     const { host = "", port = 0 } = member(name)?.address ?? {};
     return { name, ip: ipBytes(host) ?? noBytes, port };
   }
 
   #createIntent(type: Intent["type"]): Uint8Array {
-    const { name } = this.#ports;
+    const { name } = this.#deps;
     const time = this.#clock.next();
     this.#statuses.handleIntent({ type, name, time, prune: false }, 0);
     const fields = { LTime: time, Node: name };
@@ -238,9 +238,9 @@ export class Serf {
   /** Returns whether to forward the intent. */
   #handleIntent(intent: Intent, nowMs: number, { isState = false } = {}): boolean {
     const { name, type } = intent;
-    if (name === this.#ports.name && type === "leave") {
+    if (name === this.#deps.name && type === "leave") {
       // Refute a leave intent about this node. It dates from before a restart, or is an operator's mistake.
-      if (this.#statuses.isNewer(intent)) this.stay();
+      if (this.#statuses.isNewer(intent)) this.broadcastJoinIntent();
       return false;
     }
     const member = this.member(name);
@@ -248,7 +248,7 @@ export class Serf {
       ? this.#statuses.handleStateIntent(intent, nowMs)
       : this.#statuses.handleIntent(intent, nowMs);
     if (outcome === "left" && member !== undefined)
-      this.#ports.notify({ type: "leave", member: { ...member, status: "left" } });
+      this.#deps.notify({ type: "leave", member: { ...member, status: "left" } });
     return outcome !== "old";
   }
 
@@ -256,14 +256,14 @@ export class Serf {
   #handleEvent(event: UserEvent): boolean {
     if (!this.#events.add(event.time, event)) return false;
     const { name, payload, coalesce } = event;
-    this.#ports.notify({ type: "user", name, payload, coalesce });
+    this.#deps.notify({ type: "user", name, payload, coalesce });
     return true;
   }
 
   /** Rebroadcasts a message unless it is too large: Serf can be configured for larger messages than this package supports. */
   #forward(message: Uint8Array): void {
     if (message.length <= userMessageBytesMax) {
-      this.#ports.broadcast(message, { isPassedOn: true });
+      this.#deps.broadcast(message, { isPassedOn: true });
     }
   }
 }

@@ -16,7 +16,7 @@ const ROUND_TRIP_MAX = 10;
 const ROUND_TRIPS = 3;
 /** Maximum share by which one measurement changes error and position. */
 const ERROR_SHARE = 0.25;
-const PLACE_SHARE = 0.25;
+const POSITION_SHARE = 0.25;
 /** Number of measurements for the adjustment. */
 const ADJUSTMENT_WINDOW = 20;
 /**
@@ -75,11 +75,11 @@ export class Vivaldi {
   #approach(other: Coordinate, roundTrip: number): Coordinate {
     const own = this.#own;
     const expected = distance(own, other);
-    const wrongness = Math.abs(expected - roundTrip) / roundTrip;
+    const relativeError = Math.abs(expected - roundTrip) / roundTrip;
     const weight = own.error / Math.max(own.error + other.error, TINY);
     const share = ERROR_SHARE * weight;
-    const error = Math.min(ERROR_MAX, share * wrongness + own.error * (1 - share));
-    return this.#push({ ...own, error }, other, PLACE_SHARE * weight * (roundTrip - expected));
+    const error = Math.min(ERROR_MAX, share * relativeError + own.error * (1 - share));
+    return this.#push({ ...own, error }, other, POSITION_SHARE * weight * (roundTrip - expected));
   }
 
   /** Moves away from another position by `force`; towards it if negative. */
@@ -87,12 +87,12 @@ export class Vivaldi {
     const apart = difference(own, other);
     const isApart = Math.hypot(...apart) > TINY;
     // At the same position, any direction will do.
-    const way = isApart ? apart : apart.map(() => this.#random.next() - 0.5);
-    const step = force / Math.hypot(...way);
+    const direction = isApart ? apart : apart.map(() => this.#random.next() - 0.5);
+    const step = force / Math.hypot(...direction);
     const height = isApart ? own.height + step * (own.height + other.height) : own.height;
     return {
       ...own,
-      vector: own.vector.map((value, at) => value + step * (way[at] ?? 0)),
+      vector: own.vector.map((value, at) => value + step * (direction[at] ?? 0)),
       height: Math.max(HEIGHT_MIN, height),
     };
   }

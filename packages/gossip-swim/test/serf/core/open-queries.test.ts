@@ -14,7 +14,7 @@ function ask(changes: Partial<OwnQuery> = {}) {
   const nodes = createSerfCluster("a", "b", "c", "d");
   const { serf } = nodes["a"]!;
   const answers: string[] = [];
-  const query = serf.ask({ ...asked, ...changes }, (answer) => answers.push(textOf(answer)));
+  const query = serf.startQuery({ ...asked, ...changes }, (answer) => answers.push(textOf(answer)));
   serf.answer(query);
   return { serf, query, answers, nodes };
 }
@@ -57,14 +57,16 @@ test("responses that are late, for another query or from unknown members are ign
   expect(answers).toEqual([]);
   hear("b");
   expect(answers).toEqual(["b late"]);
-  serf.stopAsking(query);
+  serf.stopQuery(query);
   hear("c");
   expect(answers).toEqual(["b late"]);
 });
 
 test("beyond the limit of queries, the oldest gets no more responses", () => {
   const { serf, query, answers } = ask({ names: [] });
-  const more = Array.from({ length: openQueriesMax }, () => serf.ask(asked, () => undefined));
+  const more = Array.from({ length: openQueriesMax }, () =>
+    serf.startQuery(asked, () => undefined),
+  );
   expect(new Set(more.map(({ id }) => id)).size).toBe(openQueriesMax);
   const response = { from: "b", isAck: true, payload: ascii("") };
   serf.handleMessage(encodeResponse(query, response), 0);
@@ -79,7 +81,7 @@ test.each<[string, Partial<OwnQuery>]>([
   ["more than gossip carries", { payload: new Uint8Array(1000) }],
 ])("%s is refused, and nobody is asked", (_, changes) => {
   const { serf } = createSerfCluster("a", "b")["a"]!;
-  expect(() => serf.ask({ ...asked, ...changes }, () => undefined)).toThrow(
+  expect(() => serf.startQuery({ ...asked, ...changes }, () => undefined)).toThrow(
     expect.objectContaining({ code: "invalid-argument" }) as Error,
   );
 });

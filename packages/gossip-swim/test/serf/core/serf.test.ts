@@ -42,7 +42,7 @@ test("a node refutes a false leave message once", () => {
 test("a late answer to its own join does not cancel a node's leave", () => {
   const { a, b } = createSerfCluster("a", "b") as Record<"a" | "b", SerfNode>;
   a.serf.handleMessage(b.serf.leave(), 0);
-  b.serf.stay();
+  b.serf.broadcastJoinIntent();
   expect(statusIn(a, "b")).toBe("leaving");
 });
 

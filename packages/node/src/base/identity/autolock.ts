@@ -24,7 +24,7 @@ export function parseUnlockKey(text: string): string {
 }
 
 /** Encrypts a text with the unlock key. Returns base64. */
-export function lock(text: string, key: string): string {
+export function encryptWithUnlockKey(text: string, key: string): string {
   const nonce = randomBytes(NONCE_BYTES);
   const sealed = encrypt(Buffer.from(text), Buffer.from(key, "base64"), nonce);
   return Buffer.concat([nonce, sealed]).toString("base64");
@@ -34,7 +34,7 @@ export function lock(text: string, key: string): string {
  * Decrypts a text with the unlock key.
  * @throws NodeError `wrong-key`
  */
-export function unlock(locked: string, key: string): string {
+export function decryptWithUnlockKey(locked: string, key: string): string {
   const bytes = Buffer.from(locked, "base64");
   const nonce = bytes.subarray(0, NONCE_BYTES);
   const plain = decrypt(bytes.subarray(NONCE_BYTES), Buffer.from(key, "base64"), nonce);

@@ -6,7 +6,7 @@ import { codeOf, messageOf, NodeError } from "../errors.ts";
 import { IDENTITY_FILE_BYTES_MAX } from "../limits.ts";
 import type { Disk } from "../platform.ts";
 import { type Identity, identitySchema, toBase64 } from "./identity.ts";
-import { lock, unlock } from "./autolock.ts";
+import { encryptWithUnlockKey, decryptWithUnlockKey } from "./autolock.ts";
 
 /** Adds the field `checksum`, which earlier releases ignore. It does not depend on white space. */
 function withChecksum(fields: object): object {
@@ -113,7 +113,7 @@ export async function addChecksum(
 /** Decrypts the identity if it is locked. @throws NodeError `wrong-key` */
 export function unlockIdentity(stored: Identity | LockedIdentity, unlockKey = ""): Identity {
   if (!("locked" in stored)) return stored;
-  return identitySchema.parse(JSON.parse(unlock(stored.locked, unlockKey)));
+  return identitySchema.parse(JSON.parse(decryptWithUnlockKey(stored.locked, unlockKey)));
 }
 
 /** Replaces the file atomically and syncs it. Only its owner can read it. */
@@ -150,6 +150,6 @@ export function encodeIdentity(identity: Identity): string {
     trust: trust && { ...trust, unlockKey },
   };
   if (unlockKey === undefined) return JSON.stringify(withChecksum(fields), undefined, 2);
-  const locked = lock(JSON.stringify(fields), unlockKey);
+  const locked = encryptWithUnlockKey(JSON.stringify(fields), unlockKey);
   return JSON.stringify(withChecksum({ version, nodeId, advertiseAddress, locked }), undefined, 2);
 }

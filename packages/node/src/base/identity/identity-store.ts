@@ -66,10 +66,10 @@ export class IdentityStore {
    * backup.
    */
   adoptTrust(trust: Trust, { isLatest = false }: { readonly isLatest?: boolean } = {}): void {
-    const { trust: present, manager } = this.#current;
-    const isOlder = present !== undefined && trust.index < present.index;
+    const { trust: currentTrust, manager } = this.#current;
+    const isOlder = currentTrust !== undefined && trust.index < currentTrust.index;
     if (isOlder && !(isLatest && manager === undefined)) return;
-    if (isSameTrust(present, trust)) this.#current = { ...this.#current, trust };
+    if (isSameTrust(currentTrust, trust)) this.#current = { ...this.#current, trust };
     else void this.update({ trust });
   }
 

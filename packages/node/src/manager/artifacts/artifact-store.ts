@@ -12,7 +12,7 @@ import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import {
   type BlobDialer,
   type RemoteBlobReplica,
-  remoteHolder,
+  createRemoteReplica,
 } from "../../protocols/blobs/client.ts";
 import { fetchBlob } from "../../protocols/blobs/fetch.ts";
 import type { StoredDelta } from "../../protocols/blobs/messages.ts";
@@ -40,7 +40,7 @@ export class ArtifactStore implements ArtifactsPort {
   readonly own: LocalBlobs;
   readonly #options: ArtifactStoreOptions;
   readonly #files: BlobFiles;
-  readonly #keeper: ArtifactReplicator;
+  readonly #replicator: ArtifactReplicator;
   readonly #stopped = new AbortController();
 
   constructor(options: ArtifactStoreOptions) {
@@ -49,13 +49,13 @@ export class ArtifactStore implements ArtifactsPort {
     const { signal } = this.#stopped;
     const files = new BlobFiles(platform.disk, options.dataDirectory);
     const onLost = (digest: string): void =>
-      this.#keeper.check(store.view().listBy("artifact", "blob", digest));
+      this.#replicator.check(store.view().listBy("artifact", "blob", digest));
     const own = new LocalBlobs({ nodeId, files, clock, logger, signal, onLost });
     const others = (): RemoteBlobReplica[] => this.#others();
     this.#options = options;
     this.#files = files;
     this.own = own;
-    this.#keeper = new ArtifactReplicator({ ...options, files, own, others, clock, signal });
+    this.#replicator = new ArtifactReplicator({ ...options, files, own, others, clock, signal });
     const copy = this.#copy.bind(this);
     network.serve(PROTOCOLS.blobs.name, createBlobServer({ store, own, copy, platform }));
   }
@@ -101,7 +101,7 @@ export class ArtifactStore implements ArtifactsPort {
     if (artifact?.holders.includes(this.own.nodeId) !== true) return true;
     // The state may not know yet that files are gone, such as right after a restore.
     const isComplete = (await this.missing(artifact.blobs.map((blob) => blob.digest))).length === 0;
-    if (!isComplete) this.#keeper.check([artifact]);
+    if (!isComplete) this.#replicator.check([artifact]);
     return isComplete;
   }
 
@@ -126,7 +126,7 @@ export class ArtifactStore implements ArtifactsPort {
         byLabel("copy", copies()),
       ),
       gauge("artifact_room_bytes", "Disk space that further images and bundles may take", () => {
-        const { availableBytes } = this.#keeper;
+        const { availableBytes } = this.#replicator;
         return availableBytes && Math.max(0, availableBytes);
       }),
       counter(
@@ -140,7 +140,7 @@ export class ArtifactStore implements ArtifactsPort {
   async stop(): Promise<void> {
     this.#options.network.stopServing(PROTOCOLS.blobs.name);
     this.#stopped.abort(new NodeError("unavailable", "this manager has stopped"));
-    await this.#keeper.stop();
+    await this.#replicator.stop();
   }
 
   #others(): RemoteBlobReplica[] {
@@ -148,7 +148,7 @@ export class ArtifactStore implements ArtifactsPort {
     return [...store.view().listBy("node", "role", "member")].flatMap(({ id, manager }) =>
       id === nodeId || manager === undefined
         ? []
-        : remoteHolder(this.#options, { nodeId: id, address: manager.address }),
+        : createRemoteReplica(this.#options, { nodeId: id, address: manager.address }),
     );
   }
 
@@ -179,7 +179,7 @@ export class ArtifactStore implements ArtifactsPort {
 
   /** Rechecks the disk space after a write, whether or not it succeeded. */
   #checkSpaceAfter(write: Promise<void>): Promise<void> {
-    return write.finally(() => this.#keeper.check([]));
+    return write.finally(() => this.#replicator.check([]));
   }
 
   /** Resolves to the managers that have the blobs, as soon as they are a majority. The others continue copying. */

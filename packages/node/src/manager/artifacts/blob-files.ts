@@ -22,7 +22,7 @@ export class BlobFiles {
   readonly #partial = new Set<string>();
   #writes = 0;
   /** Serializes syncs, because each blocks one of the few threads that the Raft log also needs. */
-  readonly #inTurn = oneAtATime();
+  readonly #serialize = oneAtATime();
 
   constructor(disk: Disk, dataDirectory: string) {
     this.#disk = disk;
@@ -33,7 +33,7 @@ export class BlobFiles {
 
   /** The digests of all files. Deletes what interrupted writes have left. */
   async list(): Promise<string[]> {
-    const names = (await this.#vfs.list(this.#folder).catch(unlessMissing)) ?? [];
+    const names = (await this.#vfs.list(this.#folder).catch(ignoreMissing)) ?? [];
     for (const name of names)
       if (name.endsWith(".part") && !this.#partial.has(name))
         await this.#disk.remove(join(this.#folder, name));
@@ -42,7 +42,7 @@ export class BlobFiles {
 
   /** Returns a blob's size, or `undefined` if there is no such file. */
   async sizeOf(digest: string): Promise<number | undefined> {
-    const file = await this.#vfs.open(this.#pathOf(digest), "read").catch(unlessMissing);
+    const file = await this.#vfs.open(this.#pathOf(digest), "read").catch(ignoreMissing);
     if (file === undefined) return undefined;
     return file.size().finally(() => file.close());
   }
@@ -91,7 +91,7 @@ export class BlobFiles {
    * @throws NodeError `invalid-argument` if the content does not match the digest, `unavailable` if the disk is full. No file is left then.
    */
   write(blob: BlobReference, content: AsyncIterable<Uint8Array>): Promise<void> {
-    return this.writeChecked(blob, checked(blob, content));
+    return this.writeChecked(blob, verifyDigest(blob, content));
   }
 
   /** Like {@link write}, for a stream that fails by itself unless it matches the digest. */
@@ -106,7 +106,7 @@ export class BlobFiles {
       const file = await this.#vfs.open(path, "create");
       await this.#fill(file, blob, content, claim).finally(() => file.close());
       await this.#vfs.rename(path, this.#pathOf(blob.digest));
-      await this.#inTurn(() => this.#vfs.syncDirectory(this.#folder));
+      await this.#serialize(() => this.#vfs.syncDirectory(this.#folder));
     } catch (error) {
       await this.#disk.remove(path).catch(() => undefined);
       throw error;
@@ -140,13 +140,13 @@ export class BlobFiles {
         await syncing;
         await this.room.claim(claim);
         synced = written;
-        syncing = this.#inTurn(() => file.sync());
+        syncing = this.#serialize(() => file.sync());
       }
     } finally {
       await syncing;
     }
     if (written < size) throw mismatch(digest, size);
-    await this.#inTurn(() => file.sync());
+    await this.#serialize(() => file.sync());
   }
 
   async *#chunks(digest: string, offset: number, size: number): AsyncGenerator<Uint8Array, void> {
@@ -173,7 +173,7 @@ export class BlobFiles {
   }
 }
 
-async function* checked(
+async function* verifyDigest(
   { digest, size }: BlobReference,
   content: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
@@ -185,7 +185,7 @@ async function* checked(
   if (`sha256:${hash.digest("hex")}` !== digest) throw mismatch(digest, size);
 }
 
-function unlessMissing(error: unknown): undefined {
+function ignoreMissing(error: unknown): undefined {
   if (codeOf(error) !== "ENOENT") throw error;
 }
 

@@ -8,7 +8,7 @@ interface SpaceReservation {
 }
 
 /** This manager's disk has no space for a blob. */
-export class NoRoomError extends NodeError {
+export class InsufficientSpaceError extends NodeError {
   constructor(message: string) {
     super("unavailable", message);
   }
@@ -41,7 +41,7 @@ export class BlobSpaceGuard {
     if (available >= 0) return;
     this.refusals += 1;
     const lacking = `${Math.ceil(-available / 1e6)} MB`;
-    throw new NoRoomError(`${this.problem} Nothing was stored: ${lacking} are lacking.`);
+    throw new InsufficientSpaceError(`${this.problem} Nothing was stored: ${lacking} are lacking.`);
   }
 
   release(claim: SpaceReservation): void {

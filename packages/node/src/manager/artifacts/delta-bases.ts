@@ -51,7 +51,7 @@ export class DeltaBases {
   /** The content of a packed upload. @throws NodeError `invalid-argument`, `unavailable` */
   async *unpack(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     try {
-      const blocks = decodeBlocks(this.#keeping(packed));
+      const blocks = decodeBlocks(this.#captureDelta(packed));
       yield* applyDelta(blocks, (position, bytesMax) => this.#at(position, bytesMax));
     } catch (cause) {
       if (!(cause instanceof RangeError)) throw cause;
@@ -60,7 +60,7 @@ export class DeltaBases {
     }
   }
 
-  async *#keeping(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *#captureDelta(packed: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     // The buffer is uninitialized, so only the pages that are written use memory.
     const kept = Buffer.allocUnsafe(DELTA_BYTES_MAX);
     let bytes = 0;

@@ -7,7 +7,7 @@ import type { BlobReplica, OpenBlob, WantedBlob } from "../../protocols/blobs/me
 import type { BlobFiles } from "./blob-files.ts";
 import { BLOB_FETCHES_AT_ONCE, BLOB_KEEP_MS, BLOB_VERIFY_MS } from "./limits.ts";
 
-export interface OwnBlobsOptions {
+export interface LocalBlobsOptions {
   readonly nodeId: string;
   readonly files: BlobFiles;
   readonly clock: Clock;
@@ -33,12 +33,12 @@ interface BlobTimes {
 /** Fetches, checks and deletes this manager's blobs. Concurrent fetches or checks of the same blob are deduplicated. */
 export class LocalBlobs implements BlobReplica {
   readonly nodeId: string;
-  readonly #options: OwnBlobsOptions;
+  readonly #options: LocalBlobsOptions;
   readonly #times = new Map<string, BlobTimes>();
   readonly #fetches = new Map<string, Promise<void>>();
   readonly #checks = new Map<string, Promise<void>>();
 
-  constructor(options: OwnBlobsOptions) {
+  constructor(options: LocalBlobsOptions) {
     this.nodeId = options.nodeId;
     this.#options = options;
   }
@@ -54,7 +54,7 @@ export class LocalBlobs implements BlobReplica {
 
   verify({ digest }: WantedBlob): Promise<void> {
     const { files, clock, logger, onLost } = this.#options;
-    return shared(this.#checks, digest, async () => {
+    return singleFlight(this.#checks, digest, async () => {
       this.#timesOf(digest).verifiedAtMs = clock.monotonic();
       if (!(await files.removeIfDamaged(digest))) return;
       logger.warn("deleted a damaged blob; it is fetched from another manager", { digest });
@@ -84,7 +84,7 @@ export class LocalBlobs implements BlobReplica {
     const fetchOne = (blob: BlobReference): Promise<void> => {
       const { digest } = blob;
       this.want(digest);
-      return shared(this.#fetches, digest, async () => {
+      return singleFlight(this.#fetches, digest, async () => {
         if (await files.has(blob)) return;
         try {
           if (rebuild !== undefined) {
@@ -130,7 +130,7 @@ export class LocalBlobs implements BlobReplica {
   }
 }
 
-function shared(
+function singleFlight(
   running: Map<string, Promise<void>>,
   digest: string,
   work: () => Promise<void>,

@@ -9,9 +9,9 @@ import type { BlobReplica } from "../../protocols/blobs/messages.ts";
 import type { BlobFiles } from "./blob-files.ts";
 import { STORE_CHECK_INTERVAL_MS, STORE_RETRY_MS } from "./limits.ts";
 import type { LocalBlobs } from "./local-blobs.ts";
-import { NoRoomError } from "./blob-space-guard.ts";
+import { InsufficientSpaceError } from "./blob-space-guard.ts";
 
-export interface KeeperOptions {
+export interface ArtifactReplicatorOptions {
   readonly store: Pick<SwarmStore, "view" | "subscribe">;
   readonly control: Pick<FullControlApi, "getCluster" | "updateArtifact">;
   readonly files: BlobFiles;
@@ -35,10 +35,10 @@ class CopyError extends Error {}
 export class ArtifactReplicator {
   /** The bytes that further blobs may take, as of the last check. */
   availableBytes: number | undefined;
-  readonly #options: KeeperOptions;
+  readonly #options: ArtifactReplicatorOptions;
   readonly #queue: WorkQueue;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: ArtifactReplicatorOptions) {
     const { store, clock, logger } = options;
     this.#options = options;
     const reconciler: Reconciler = {
@@ -57,7 +57,7 @@ export class ArtifactReplicator {
       reconcile: async (key) => {
         if (key === DISK_SPACE_KEY) return this.#report();
         if (key === TIDY) await this.#tidy().catch(warn);
-        else await this.#complete(key).finally(() => this.#queue.add(DISK_SPACE_KEY));
+        else await this.#fetchMissing(key).finally(() => this.#queue.add(DISK_SPACE_KEY));
         return undefined;
       },
       parallelMax: 1,
@@ -91,7 +91,7 @@ export class ArtifactReplicator {
   }
 
   /** Fetches the missing blobs of an artifact. @throws CopyError; ControlError if the state cannot be written. */
-  async #complete(id: string): Promise<void> {
+  async #fetchMissing(id: string): Promise<void> {
     const { store, control, files, own, others } = this.#options;
     const { nodeId } = own;
     const { digest, blobs } = store.view().get("artifact", id) ?? {};
@@ -124,7 +124,8 @@ export class ArtifactReplicator {
     const errors = this.#queue.failures.map(({ error }) => error);
     const failure = errors.find((error) => error instanceof CopyError);
     const isFull =
-      room.refusals > 0 && (this.availableBytes < 0 || failure?.cause instanceof NoRoomError);
+      room.refusals > 0 &&
+      (this.availableBytes < 0 || failure?.cause instanceof InsufficientSpaceError);
     const copying =
       failure && `It cannot copy an image or bundle, and tries again: ${failure.message}`;
     const message = isFull ? room.problem : copying;

@@ -90,9 +90,9 @@ async function listen(server: Server, wanted: number | undefined): Promise<numbe
 
 /** Serves the dashboard on `server`. The handler is loaded lazily, on the first request. */
 export function serveBrowsers(server: Server, options: HandlerOptions): void {
-  const keep = limitConnections(server);
+  const markAuthenticated = limitConnections(server);
   const onAuthorized = (socket: Socket): void => {
-    keep(socket);
+    markAuthenticated(socket);
     options.onAuthorized?.(socket);
   };
   let handler: Promise<RequestListener> | undefined;

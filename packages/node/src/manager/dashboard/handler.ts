@@ -63,7 +63,7 @@ async function readHistory(store: Pick<SwarmStore, "view">, serviceId: string): 
 export async function createHandler(options: HandlerOptions): Promise<RequestListener> {
   const handler = new Handler(options, pageFilesOf(await options.loadPage()));
   return (request, response) => {
-    handler.answer(request, response).catch((error: unknown) => {
+    handler.handleRequest(request, response).catch((error: unknown) => {
       const status = isEngineApiError(error) ? error.status : 500;
       if (response.headersSent) response.destroy();
       else sendJson(response, status, { message: messageOf(error) });
@@ -84,7 +84,7 @@ class Handler {
     this.#authenticator = options.createAuthenticator();
   }
 
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     this.#authenticator.receive({ request, response });
     if (request.url?.startsWith("/") !== true) throw new EngineApiError(400, "the path is invalid");
     const url = new URL(`http://dashboard${request.url}`);

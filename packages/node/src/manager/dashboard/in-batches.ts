@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { ROWS_PER_TURN } from "./limits.ts";
+import { ROWS_PER_BATCH } from "./limits.ts";
 
 /**
  * Reads a long list of the state in batches, and yields to the event loop after each.
@@ -12,10 +12,10 @@ export async function* inBatches<T extends { readonly id: string }>(
     const batch: T[] = [];
     for (const object of list(after)) {
       after = object.id;
-      if (batch.push(object) === ROWS_PER_TURN) break;
+      if (batch.push(object) === ROWS_PER_BATCH) break;
     }
     if (batch.length > 0) yield batch;
-    if (batch.length < ROWS_PER_TURN) return;
+    if (batch.length < ROWS_PER_BATCH) return;
     await nextTurn();
   }
 }

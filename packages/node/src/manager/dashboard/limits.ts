@@ -17,7 +17,7 @@ export const LIVE_HEARTBEAT_MS = 1_000;
 /** How often a page gets the load of nodes, the reports of managers, and the suspicions of gossip. */
 export const MEASURE_INTERVAL_MS = 3_000;
 /** Objects that are read and sent before yielding to the event loop. */
-export const ROWS_PER_TURN = 500;
+export const ROWS_PER_BATCH = 500;
 /** Maximum changed objects queued for a slow page. Beyond it, the stream is closed and the page reloads the state. */
 export const LIVE_BACKLOG_MAX = 100_000;
 /** Ended tasks in the history of a service. Older ones are omitted. */

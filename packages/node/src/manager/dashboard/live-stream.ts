@@ -11,7 +11,7 @@ import {
   LIVE_DELAY_MS,
   LIVE_HEARTBEAT_MS,
   MEASURE_INTERVAL_MS,
-  ROWS_PER_TURN,
+  ROWS_PER_BATCH,
 } from "./limits.ts";
 import { RecentChanges } from "./recent-changes.ts";
 import { addRow, emptyRows, type LiveObject } from "./rows.ts";
@@ -50,7 +50,7 @@ export class LiveStream {
     if (this.#response.destroyed) return;
     this.#response.once("close", () => this.#ended.abort());
     this.#response.writeHead(200, { "Content-Type": "text/event-stream" });
-    const unsubscribe = manager.store.subscribe((event) => this.#note(event));
+    const unsubscribe = manager.store.subscribe((event) => this.#recordChanges(event));
     const heartbeat = setInterval(() => this.#writeLeader(), LIVE_HEARTBEAT_MS);
     try {
       this.#write({ type: "hello", ...server, caller });
@@ -74,7 +74,7 @@ export class LiveStream {
     }
   }
 
-  #note({ changes, restored }: ChangeEvent): void {
+  #recordChanges({ changes, restored }: ChangeEvent): void {
     for (const { object } of changes) {
       const { kind, id } = object;
       if (kind === "node" || kind === "service" || kind === "stack" || kind === "task")
@@ -148,10 +148,10 @@ export class LiveStream {
       const object = view.get(kind, id);
       if (object === undefined) rows.deleted.push(id);
       else addRow(rows, object, view);
-      if (++count === ROWS_PER_TURN) break;
+      if (++count === ROWS_PER_BATCH) break;
     }
     await this.#sendRows(rows);
-    if (count === ROWS_PER_TURN) await nextTurn();
+    if (count === ROWS_PER_BATCH) await nextTurn();
   }
 
   #sendRows(rows: Rows): Promise<void> {

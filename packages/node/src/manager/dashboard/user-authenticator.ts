@@ -36,7 +36,7 @@ export function createUserAuthenticator({
       const given = request.headers.authorization?.replace(/^Bearer /, "") ?? "";
       const token = readUserToken(manager.store.view(), given);
       if (token === undefined || token.expiresAtMs <= clock.now()) throw invalidToken();
-      const caller = await sessions.callerOf(token);
+      const caller = await sessions.resolveCaller(token);
       const close = (): void => void response.destroy();
       if (!response.destroyed) {
         response.once("close", sessions.open(token, close));

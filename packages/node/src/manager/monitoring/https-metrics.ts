@@ -8,7 +8,7 @@ interface Validity {
 }
 
 /** What the nodes serve for a host name. */
-interface Served {
+interface ServedCertificate {
   readonly host: string;
   readonly source: "acme" | "swarm" | "temporary" | "secret";
   readonly validity: Validity | undefined;
@@ -18,9 +18,9 @@ interface Served {
 
 /** Metrics of the certificates that routes use. */
 export function httpsMetrics(store: Pick<SwarmStore, "view">, now: () => number): MetricFamily[] {
-  const each = (read: (served: Served) => MetricSample | undefined) =>
+  const each = (read: (served: ServedCertificate) => MetricSample | undefined) =>
     function* (): Generator<MetricSample> {
-      for (const served of allServed(store.view(), now())) {
+      for (const served of servedCertificates(store.view(), now())) {
         const sample = read(served);
         if (sample !== undefined) yield sample;
       }
@@ -56,15 +56,15 @@ export function httpsMetrics(store: Pick<SwarmStore, "view">, now: () => number)
   ];
 }
 
-function* allServed(view: View, nowMs: number): Generator<Served> {
+function* servedCertificates(view: View, nowMs: number): Generator<ServedCertificate> {
   const routes = [...view.listBy("service", "host", "*")].flatMap(routesOf);
   for (const host of new Set(routes.filter(({ tls }) => tls).map((route) => route.host))) {
     const validity = ownCertificateOf(view, host);
-    yield validity ? { host, source: "secret", validity } : automatic(view, host, nowMs);
+    yield validity ? { host, source: "secret", validity } : automaticCertificate(view, host, nowMs);
   }
 }
 
-function automatic(view: View, host: string, nowMs: number): Served {
+function automaticCertificate(view: View, host: string, nowMs: number): ServedCertificate {
   const { state, issued, problem, failures } = describeCertificate(view, host, nowMs);
   const own = state === "temporary" ? state : "swarm";
   return {

@@ -97,18 +97,18 @@ export function prepareMonitor(options: ManagerMonitorOptions): PreparedMonitor 
     const raftReport = (): RaftJson => recorder.report(raft, nodeIdOf);
     const managers = async (): Promise<ManagersJson> => {
       reports.keepOnly(peers.all().map(({ raftId }) => raftId));
-      const asked = peers.all().map(async (peer) => ({
+      const requests = peers.all().map(async (peer) => ({
         NodeID: peer.nodeId,
         Hostname: nodeName(store.view(), peer.nodeId).Hostname,
         Addr: peer.address,
         ...(peer.nodeId === nodeId
           ? { Raft: raftReport(), Error: "" }
-          : await reports.ask(peer.raftId)),
+          : await reports.fetchReport(peer.raftId)),
       }));
       return {
         Self: nodeId,
         Leader: nodeIdOf(raft.status().leader),
-        Managers: await Promise.all(asked),
+        Managers: await Promise.all(requests),
       };
     };
     return {

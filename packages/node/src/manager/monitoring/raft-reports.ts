@@ -24,7 +24,7 @@ export class RaftReports {
   }
 
   /** Fetches one manager's report. Never rejects. */
-  async ask(raftId: number): Promise<RaftReportResult> {
+  async fetchReport(raftId: number): Promise<RaftReportResult> {
     const client =
       this.#clients.get(raftId) ?? new RpcClient(() => this.#dial(raftId), this.#clock);
     this.#clients.set(raftId, client);

@@ -5,7 +5,7 @@ import type { IdentityStore } from "../../base/identity/identity-store.ts";
 import { createLogKey } from "../../base/identity/identity.ts";
 import { LOG_COPY_BYTES, LOG_COPY_SEGMENT_BYTES } from "../limits.ts";
 import type { NodeContext } from "../../base/context.ts";
-import { deleteLogs, hadLog, logFolderOf, witnessOf } from "../../member-files.ts";
+import { deleteLogs, hadLog, logFolderOf, witnessFilePath } from "../../member-files.ts";
 import { openLog } from "./open-log.ts";
 
 const ENCRYPTED_FOLDER = "raft-0";
@@ -25,7 +25,7 @@ export async function encryptLog(
     const options = { segmentBytes: LOG_COPY_SEGMENT_BYTES };
     const from = await openLog(disk, join(dataDirectory, logFolderOf(manager)), () => manager, {
       ...options,
-      witnessFile: witnessOf(dataDirectory, manager),
+      witnessFile: witnessFilePath(dataDirectory, manager),
       mustExist: hadLog(identity.current),
     });
     try {

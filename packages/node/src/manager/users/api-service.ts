@@ -23,7 +23,7 @@ export interface ApiServiceOptions {
 }
 
 /** Why a connection does not get to the Engine API. */
-interface Refused {
+interface RefusedConnection {
   /** Absent without a client certificate. */
   readonly keyHash: string | undefined;
   readonly reason: unknown;
@@ -42,7 +42,7 @@ export function hashSecret(secret: string): string {
 
 /** Serves the Engine API to clients that have a user's key. The TLS handshake proves possession of the key; the rest of the client certificate is ignored. Any other client may send one request, which can only accept an invitation. */
 export function createApiService(options: ApiServiceOptions): TlsService {
-  const refused = new WeakMap<Socket, Refused>();
+  const refused = new WeakMap<Socket, RefusedConnection>();
   const others = createServer({ maxHeaderSize: UNAUTHENTICATED_HEADER_BYTES_MAX });
   others.on("request", (request, response) => {
     const connection = refused.get(request.socket);
@@ -50,7 +50,7 @@ export function createApiService(options: ApiServiceOptions): TlsService {
     if (connection === undefined) return void request.socket.destroy();
     refused.delete(request.socket);
     response.setHeader("Connection", "close");
-    answerRefused(request, connection, options).then(
+    handleUnauthenticated(request, connection, options).then(
       () => response.writeHead(204).end(),
       (error: unknown) => {
         const status = isEngineApiError(error) ? error.status : 503;
@@ -96,13 +96,13 @@ async function serveUser(
     "close",
     sessions.open(credential, () => socket.destroy()),
   );
-  api.serveConnection(socket, () => sessions.callerOf(credential));
+  api.serveConnection(socket, () => sessions.resolveCaller(credential));
 }
 
 /** Handles the one request of an unauthenticated client. Resolves if it accepts an invitation, and rejects otherwise. */
-async function answerRefused(
+async function handleUnauthenticated(
   { method, url, headers, socket }: IncomingMessage,
-  { keyHash, reason }: Refused,
+  { keyHash, reason }: RefusedConnection,
   { manager, sessions, logger }: ApiServiceOptions,
 ): Promise<void> {
   const accept = endpoints.acceptInvitation;

@@ -14,7 +14,7 @@ export interface PendingConnection {
   closed(): void;
 }
 
-interface Waiting {
+interface PendingEntry {
   readonly address: string;
   readonly drop: () => void;
 }
@@ -23,9 +23,9 @@ interface Waiting {
 export class HandshakeLimiter {
   readonly #clock: Pick<Clock, "setTimer">;
   /** The oldest first. */
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new Set<PendingEntry>();
   /** The connections of the last second. */
-  readonly #recent = new Set<Waiting>();
+  readonly #recent = new Set<PendingEntry>();
 
   constructor(clock: Pick<Clock, "setTimer">) {
     this.#clock = clock;
@@ -33,7 +33,8 @@ export class HandshakeLimiter {
 
   /** Admits a connection, or returns `undefined` if it must be refused. `close` is called if it later exceeds a limit. */
   admit(address: string, close: () => void): PendingConnection | undefined {
-    const ofAddress = (all: Set<Waiting>) => [...all].filter((each) => each.address === address);
+    const ofAddress = (all: Set<PendingEntry>) =>
+      [...all].filter((each) => each.address === address);
     if (this.#recent.size >= HANDSHAKES_PER_SECOND_MAX) return undefined;
     if (ofAddress(this.#recent).length >= HANDSHAKES_PER_ADDRESS_MAX) return undefined;
     const own = ofAddress(this.#waiting);

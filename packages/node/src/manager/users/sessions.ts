@@ -1,7 +1,7 @@
 import { EngineApiError } from "@waggle/engine-api";
 import { type Caller, ROLES, type SwarmStore, type View } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
-import { type Clock, inBackground } from "../../base/clock.ts";
+import { type Clock, withUnrefTimers } from "../../base/clock.ts";
 import { CONFIRM_INTERVAL_MS, CONFIRM_TIMEOUT_MS, SESSIONS_PER_USER_MAX } from "./limits.ts";
 
 /** A client's verified credential. It is valid for as long as the user has the key. */
@@ -57,7 +57,7 @@ export class UserSessions {
    * Resolves a credential to its user, after confirming the quorum.
    * @throws EngineApiError 401, 503
    */
-  async callerOf(credential: Credential): Promise<Caller> {
+  async resolveCaller(credential: Credential): Promise<Caller> {
     return requireCaller(await this.confirmedView(), credential);
   }
 
@@ -89,7 +89,7 @@ export class UserSessions {
   async #watchQuorum(): Promise<void> {
     this.#isWatching = true;
     do {
-      await sleep(inBackground(this.#clock), CONFIRM_INTERVAL_MS);
+      await sleep(withUnrefTimers(this.#clock), CONFIRM_INTERVAL_MS);
       if (this.#open.size > 0 && !(await this.#isConfirmed())) this.#endAll();
     } while (this.#open.size > 0);
     this.#isWatching = false;

@@ -42,23 +42,23 @@ export async function openTlsPort(
   tcp.on("error", () => undefined);
   const { port } = tcp.address() as AddressInfo;
   const service = createService(port);
-  const gate = new HandshakeLimiter(clock);
-  /** Open connections, keyed by {@link endsOf}, because Node does not expose the TCP socket of a TLS socket. */
+  const limiter = new HandshakeLimiter(clock);
+  /** Open connections, keyed by {@link connectionKey}, because Node does not expose the TCP socket of a TLS socket. */
   const open = new Map<
     string,
     { readonly socket: Socket; readonly admission: PendingConnection }
   >();
   const tls = createTlsServer(service.tls, (socket) => {
-    const admission = open.get(endsOf(socket))?.admission;
+    const admission = open.get(connectionKey(socket))?.admission;
     socket.on("error", () => socket.destroy());
     if (admission === undefined) socket.destroy();
     else service.serve(socket, () => admission.authenticated());
   });
   tls.on("tlsClientError", (_error, socket) => socket.destroy());
   tcp.on("connection", (socket) => {
-    const admission = gate.admit(clientOf(socket), () => socket.destroy());
+    const admission = limiter.admit(clientOf(socket), () => socket.destroy());
     if (admission === undefined) return void socket.destroy();
-    const ends = endsOf(socket);
+    const ends = connectionKey(socket);
     open.set(ends, { socket, admission });
     socket.once("close", () => {
       if (open.get(ends)?.socket === socket) open.delete(ends);
@@ -79,7 +79,7 @@ export async function openTlsPort(
   };
 }
 
-function endsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+function connectionKey({ localAddress, remoteAddress, remotePort }: Socket): string {
   return [localAddress, remoteAddress, remotePort].join();
 }
 

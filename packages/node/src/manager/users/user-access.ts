@@ -23,7 +23,7 @@ import { UserPorts, type WantedPort } from "./user-ports.ts";
 const POLL_MS = 25;
 
 /** Implements {@link UsersPort.invite}. */
-function inviteWith(manager: SessionSource, clock: Clock): UsersPort["invite"] {
+function createInviter(manager: SessionSource, clock: Clock): UsersPort["invite"] {
   return async (store) => {
     const secret = createJoinSecret();
     const user = await store(hashSecret(secret));
@@ -103,7 +103,7 @@ export function startUserAccess(options: UserAccessOptions): UserAccess {
   return {
     report: () => ports.report,
     addresses: () => userAddresses(store.view()),
-    invite: inviteWith(manager, clock),
+    invite: createInviter(manager, clock),
     dashboardLink: (caller) => linkOf(store.view(), caller, ports.report?.dashboard, clock.now()),
     close: async () => {
       sessions.close();

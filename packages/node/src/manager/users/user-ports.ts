@@ -14,11 +14,11 @@ import {
 import { PORT_CERTIFICATE_MS, PORT_CHECK_INTERVAL_MS } from "./limits.ts";
 import { openTlsPort, type TlsPort, type TlsService } from "./tls-port.ts";
 
-type Report = NonNullable<NodeDescription["userPorts"]>;
+type UserPortAddresses = NonNullable<NodeDescription["userPorts"]>;
 
 /** A port that should be open while the swarm has users. */
 export interface WantedPort {
-  readonly name: keyof Report;
+  readonly name: keyof UserPortAddresses;
   /** The option of `run` that sets its address, and the value. Empty: the default. */
   readonly option: string;
   readonly typed: string;
@@ -45,9 +45,9 @@ const NO_AUTHORITY =
 /** Keeps a manager's ports for users open while there is a user, each with a current certificate. */
 export class UserPorts {
   /** The public addresses of the open ports. `undefined` while none should be open. */
-  report: Report | undefined;
+  report: UserPortAddresses | undefined;
   readonly #options: UserPortsOptions;
-  readonly #open = new Map<keyof Report, TlsPort>();
+  readonly #open = new Map<keyof UserPortAddresses, TlsPort>();
   readonly #queue: WorkQueue;
   /** What the current certificate was made from. */
   #certified = "";
@@ -59,7 +59,7 @@ export class UserPorts {
       allKeys: () => [PORTS],
       keysOf: ({ object }) => (object.kind === "user" || object.kind === "cluster" ? [PORTS] : []),
       reconcile: async () => {
-        await this.#adjust(store.view().count("user") > 0);
+        await this.#reconcile(store.view().count("user") > 0);
         return this.report && clock.awake() + PORT_CHECK_INTERVAL_MS;
       },
     };
@@ -73,11 +73,11 @@ export class UserPorts {
 
   async close(): Promise<void> {
     await this.#queue.stop();
-    await this.#adjust(false);
+    await this.#reconcile(false);
   }
 
   /** Opens or closes the ports. Never rejects. */
-  async #adjust(hasUsers: boolean): Promise<void> {
+  async #reconcile(hasUsers: boolean): Promise<void> {
     const { store, conditions, machine, onChanged } = this.#options;
     const authority = hasUsers ? clusterOf(store.view())?.keys?.userAuthority : undefined;
     const problems = hasUsers && authority === undefined ? [NO_AUTHORITY] : [];

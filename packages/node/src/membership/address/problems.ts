@@ -12,10 +12,10 @@ export function describeLostAddress(
   { advertiseAddress }: MemberAddresses,
   host: Host,
 ): string | undefined {
-  const present = addressesLike(lost, host).slice(0, NAMED_ADDRESSES_MAX);
-  const [first, second] = present;
+  const current = addressesLike(lost, host).slice(0, NAMED_ADDRESSES_MAX);
+  const [first, second] = current;
   if (first === undefined) return undefined;
-  const list = present.map((each) => `${each.address} on ${each.interfaceName}`).join(", ");
+  const list = current.map((each) => `${each.address} on ${each.interfaceName}`).join(", ");
   const advertised = parseAddress(advertiseAddress);
   const chosen = second === undefined ? first.address : "ADDRESS";
   return (

@@ -14,14 +14,14 @@ export function replacementAddressOf(
   started: Pick<NodeContext, "listenAddress" | "advertiseAddress">,
   host: Host,
 ): string | undefined {
-  const isDemanded = [started.listenAddress, started.advertiseAddress].some(
+  const isExplicit = [started.listenAddress, started.advertiseAddress].some(
     (text = "") => text !== "" && readTypedAddress(text, "--advertise-addr").host === lost,
   );
-  const present = addressesOn(interfaceName, addressesLike(lost, host));
-  const [added, ...more] = present.filter((address) => !others.includes(address));
-  if (isDemanded || added === undefined || more.length > 0) return undefined;
+  const current = addressesOn(interfaceName, addressesLike(lost, host));
+  const [added, ...more] = current.filter((address) => !others.includes(address));
+  if (isExplicit || added === undefined || more.length > 0) return undefined;
   // If another address of the interface is gone too, the new one may be its replacement, and the node's own may still come back.
-  if (!others.every((address) => present.includes(address))) return undefined;
+  if (!others.every((address) => current.includes(address))) return undefined;
   // A public address would expose traffic that is not encrypted, and a private one is out of reach for nodes elsewhere.
   return isPublicAddress(added) === isPublicAddress(lost) ? added : undefined;
 }

@@ -33,7 +33,7 @@ export class AddressWatch {
   readonly #options: AddressWatchOptions;
   #record: AddressRecord | undefined;
   /** The replacement address that the previous check found. */
-  #successor: string | undefined;
+  #replacement: string | undefined;
   #seen: { readonly host?: string | undefined; readonly dueMs: number };
 
   constructor(context: NodeContext, options: AddressWatchOptions) {
@@ -69,7 +69,7 @@ export class AddressWatch {
       this.#report(describeLostAddress(this.#record, addresses, host));
       return this.#follow(this.#record);
     }
-    this.#successor = undefined;
+    this.#replacement = undefined;
     this.#report(await this.#problemBehindNat(host));
     const record = observeAddress(addresses, host);
     if (record !== undefined && !isDeepStrictEqual(record, this.#record)) await this.#store(record);
@@ -77,8 +77,8 @@ export class AddressWatch {
 
   /** Moves to the replacement address. Two checks must agree, because an administrator may still be changing the interface. */
   async #follow(lost: AddressRecord): Promise<void> {
-    const before = this.#successor;
-    const host = (this.#successor = await findReplacementAddress(this.#context, lost));
+    const before = this.#replacement;
+    const host = (this.#replacement = await findReplacementAddress(this.#context, lost));
     if (host === undefined || host !== before) return;
     // Before stopping the member, check that it can start again: the port must be free and the disk writable.
     const listen = parseAddress(this.#options.addresses.listenAddress);

@@ -29,7 +29,7 @@ function slowdownOf(driver: SwimDriver, nodeId: string): number {
 }
 
 /** How many times fewer packets than usual this node gets. A silence counts as shorter by this factor. */
-function rarityOf(driver: SwimDriver): number {
+function packetIntervalFactor(driver: SwimDriver): number {
   const { slowdown = 1, stretch } = driver.counts();
   return Math.max(slowdown, stretch);
 }
@@ -44,7 +44,7 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence
   network.onDatagram((from, data) => {
     const nowMs = now();
     const silentMs = nowMs - heardAtMs;
-    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * rarityOf(driver)) {
+    if (silentMs >= SILENCE_MS && silentMs >= SILENCE_MS * packetIntervalFactor(driver)) {
       endedAtMs = nowMs;
       if (silentMs >= LONG_SILENCE_MS) longEndedAtMs = nowMs;
     }
@@ -52,7 +52,7 @@ function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence
     driver.handleDatagram(from, data);
   });
   return () => ({
-    currentMs: (now() - heardAtMs) / rarityOf(driver),
+    currentMs: (now() - heardAtMs) / packetIntervalFactor(driver),
     endedAgoMs: now() - endedAtMs,
     longEndedAgoMs: now() - longEndedAtMs,
   });

@@ -54,7 +54,7 @@ export class KnownPeers {
   }
 
   follow(gossip: Pick<GossipNetwork, "subscribeMembers">): void {
-    gossip.subscribeMembers(({ member }) => this.#note(member));
+    gossip.subscribeMembers(({ member }) => this.#updatePeer(member));
   }
 
   /** Writes what has changed. Call it after gossip has stopped. */
@@ -64,7 +64,7 @@ export class KnownPeers {
   }
 
   /** Updates the list from a gossip member. Only a live node replaces an entry, so the list survives a partition. */
-  #note({ name, state, address }: Member): void {
+  #updatePeer({ name, state, address }: Member): void {
     const known = this.#peers.get(name);
     if (state === "alive") this.#absent.delete(name);
     else if (known !== undefined) this.#absent.add(name);

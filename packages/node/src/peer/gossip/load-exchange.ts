@@ -41,7 +41,7 @@ export class LoadExchange {
   readonly #measure: () => Promise<MachineLoad>;
   readonly #clock: Clock;
   readonly #awaited = new Set<string>();
-  #answers: Loads[number][] = [];
+  #responses: Loads[number][] = [];
   #round: Promise<Loads> | undefined;
   #validUntilMs = 0;
 
@@ -56,17 +56,17 @@ export class LoadExchange {
   loads(): Promise<Loads> {
     if (this.#round === undefined || this.#clock.awake() >= this.#validUntilMs) {
       this.#validUntilMs = Infinity;
-      this.#round = this.#askAll();
+      this.#round = this.#queryAll();
     }
     return this.#round;
   }
 
-  async #askAll(): Promise<Loads> {
+  async #queryAll(): Promise<Loads> {
     const { name: from } = this.#driver;
     const others = this.#driver
       .members()
       .filter(({ name, state }) => name !== from && state === "alive");
-    this.#answers = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
+    this.#responses = [{ NodeID: from, At: this.#clock.now(), ...(await this.#measure()) }];
     for (const [at, { name }] of others.entries()) {
       // Simultaneous responses would overflow the socket's buffer, and gossip would lose the responses to its probes.
       if (at > 0 && at % LOAD_QUERY_BATCH_SIZE === 0) await sleep(this.#clock, PAUSE_MS);
@@ -82,7 +82,7 @@ export class LoadExchange {
     this.#awaited.clear();
     this.#validUntilMs =
       this.#clock.awake() + Math.max(LOAD_CACHE_MS, others.length * LOAD_CACHE_MS_PER_NODE);
-    return this.#answers;
+    return this.#responses;
   }
 
   #receive(payload: Uint8Array): void {
@@ -91,7 +91,7 @@ export class LoadExchange {
       const from = this.#driver.name;
       void this.#measure().then((load) => this.#send(message.from, { type: "load", from, load }));
     } else if (message !== undefined && this.#awaited.delete(message.from)) {
-      this.#answers.push({ NodeID: message.from, At: this.#clock.now(), ...message.load });
+      this.#responses.push({ NodeID: message.from, At: this.#clock.now(), ...message.load });
     }
   }
 

@@ -5,7 +5,7 @@ import { parseAddress } from "@waggle/transport";
 import * as z from "zod";
 import { type Host, type HostAddress, outsideAddresses } from "../../base/addresses.ts";
 import type { Disk } from "../../base/platform.ts";
-import { isOwn, type MemberAddresses } from "./member-addresses.ts";
+import { isLocalAddress, type MemberAddresses } from "./member-addresses.ts";
 
 export const ADDRESS_FILE = "address.json";
 
@@ -58,7 +58,7 @@ export function isLost(
   addresses: MemberAddresses,
   host: Host,
 ): boolean {
-  return hostsOf(addresses).includes(address) && !isOwn(address, host);
+  return hostsOf(addresses).includes(address) && !isLocalAddress(address, host);
 }
 
 /** The machine's outside addresses of the same IP version, without those that it gives itself while DHCP fails. */

@@ -105,7 +105,7 @@ async function choose(request: AddressRequest, host: Host): Promise<ChosenAddres
       "other nodes cannot connect to it. Give one IP address and port",
     );
   }
-  const owns = typed.ips.filter((address) => isOwn(address, host));
+  const owns = typed.ips.filter((address) => isLocalAddress(address, host));
   // A host name can have several addresses. One at which this node listens is enough.
   const ownHost = owns.find((address) => address === named?.host) ?? owns[0];
   const own =
@@ -175,10 +175,11 @@ async function namedListenAddress(
 ): Promise<Address | undefined> {
   const atStart = started === undefined ? undefined : parseAddress(started);
   if (listenAddress === "" || listenAddress === DOCKER_LISTEN_DEFAULT) return atStart;
-  const asked = await resolveListenAddress(listenAddress, host);
-  if (atStart === undefined) return asked;
-  const isSame = asked.host === atStart.host && (atStart.port === 0 || asked.port === atStart.port);
-  if (isSame) return asked;
+  const requested = await resolveListenAddress(listenAddress, host);
+  if (atStart === undefined) return requested;
+  const isSame =
+    requested.host === atStart.host && (atStart.port === 0 || requested.port === atStart.port);
+  if (isSame) return requested;
   throw invalidAddress(
     listenAddress,
     "--listen-addr",
@@ -207,7 +208,7 @@ async function outsideAddress(remote: string | undefined, host: Host): Promise<s
 }
 
 /** Whether an IP address leads to this machine. */
-export function isOwn(address: string, host: Pick<Host, "addresses">): boolean {
+export function isLocalAddress(address: string, host: Pick<Host, "addresses">): boolean {
   // All of 127.0.0.0/8 belongs to this machine.
   return isLoopback(address) || host.addresses().some((own) => own.address === address);
 }

@@ -86,7 +86,7 @@ export class NodeNetwork {
       onTls: (connection) => void this.#acceptTls(connection),
       onSealed: (connection) => this.#acceptShared(connection),
       onDatagram: ({ from, data }) => {
-        for (const takes of this.#interceptors) if (takes(data)) return;
+        for (const intercept of this.#interceptors) if (intercept(data)) return;
         this.#datagramHandler?.(from, data);
       },
     });
@@ -133,9 +133,9 @@ export class NodeNetwork {
   }
 
   /** Registers a filter that sees each datagram first. The regular handler receives the datagram only if the filter returns false. Returns a function that removes the filter. */
-  interceptDatagrams(takes: (data: Uint8Array) => boolean): () => void {
-    this.#interceptors.add(takes);
-    return () => void this.#interceptors.delete(takes);
+  interceptDatagrams(intercept: (data: Uint8Array) => boolean): () => void {
+    this.#interceptors.add(intercept);
+    return () => void this.#interceptors.delete(intercept);
   }
 
   sendDatagram(to: Address, data: Uint8Array): void {
@@ -217,8 +217,8 @@ export class NodeNetwork {
     const { credentials } = this.#identity;
     const allowed = ruleOf(protocol)?.listeners;
     const listener: { kind?: PeerKind } = {};
-    const authorize = (shown: TlsPeer): string => {
-      const peer = this.#identify(shown);
+    const authorize = (tlsPeer: TlsPeer): string => {
+      const peer = this.#identify(tlsPeer);
       listener.kind = requireKind(peer, allowed, this.clock.now());
       if (nodeId === undefined || nodeId === peer?.nodeId) return listener.kind;
       throw refuse("wrong-node", `another node than ${nodeId} answers at its address`);
@@ -240,8 +240,8 @@ export class NodeNetwork {
     }
   }
 
-  #authorizeDialer(shown: TlsPeer, protocol: string): string {
-    const kind = requireKind(this.#identify(shown), ruleOf(protocol)?.dialers, this.clock.now());
+  #authorizeDialer(tlsPeer: TlsPeer, protocol: string): string {
+    const kind = requireKind(this.#identify(tlsPeer), ruleOf(protocol)?.dialers, this.clock.now());
     if (this.#handlers.has(protocol)) return kind;
     throw refuse("not-served", `it does not serve ${protocol}`);
   }
@@ -252,7 +252,7 @@ export class NodeNetwork {
     if (connection.keyId === "manager") connection.setFrameBytesMax?.(FRAME_BYTES_MAX_DEFAULT);
     try {
       await this.#establish(connection, "listener", ruleOf(connection.protocol)?.dialers);
-      this.#pass(connection, peer);
+      this.#dispatch(connection, peer);
     } catch (error) {
       this.#logger.debug("connection closed", { error: messageOf(error), nodeId: peer?.nodeId });
       connection.destroy();
@@ -263,7 +263,7 @@ export class NodeNetwork {
     const { protocol, keyId: key, remote } = connection;
     if (acceptsSharedKey(this.#identity, protocol, key)) {
       this.#open.addShared(connection);
-      this.#pass(connection, undefined);
+      this.#dispatch(connection, undefined);
       return;
     }
     this.#logger.warn(
@@ -273,7 +273,7 @@ export class NodeNetwork {
     connection.destroy();
   }
 
-  #pass(connection: Connection, peer: Peer | undefined): void {
+  #dispatch(connection: Connection, peer: Peer | undefined): void {
     const handler = this.#handlers.get(connection.protocol);
     if (handler === undefined) connection.destroy();
     else handler(connection, peer);
@@ -294,9 +294,9 @@ export class NodeNetwork {
     await exchangeGossipProofs(connection, side, this.#trust().gossip, this.clock);
   }
 
-  #identify(shown: TlsPeer): Peer | undefined {
-    const peer = identifyPeer(shown, this.#trust(), this.clock.now());
-    this.#peers.set(shown, peer);
+  #identify(tlsPeer: TlsPeer): Peer | undefined {
+    const peer = identifyPeer(tlsPeer, this.#trust(), this.clock.now());
+    this.#peers.set(tlsPeer, peer);
     return peer;
   }
 

@@ -31,7 +31,7 @@ export class NodePort {
   #socket: DatagramSocket | undefined;
   #acceptsTls = false;
   #sealedListener: Listener | undefined;
-  readonly #inTurn = oneAtATime();
+  readonly #serialize = oneAtATime();
 
   constructor(network: NetworkPort, receivers: PortReceivers) {
     const { plain, tls } = network.createTransports({ connectionsMax: INCOMING_CONNECTIONS_MAX });
@@ -62,7 +62,7 @@ export class NodePort {
   /** Accepts TLS from now on, and sealed connections only if `alsoSealed` is set. */
   listenWithTls(address: Address, { alsoSealed }: { readonly alsoSealed: boolean }): Promise<void> {
     const { authorize, onTls, onSealed } = this.#receivers;
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       const frameBytesMax = UNAUTHENTICATED_FRAME_BYTES_MAX;
       if (!this.#acceptsTls)
         await this.tls.listen({ address, authorize, frameBytesMax, onConnection: onTls });
@@ -77,6 +77,6 @@ export class NodePort {
   }
 
   async close(): Promise<void> {
-    await this.#inTurn(() => Promise.all([this.tls.close(), this.sealed.close()]));
+    await this.#serialize(() => Promise.all([this.tls.close(), this.sealed.close()]));
   }
 }

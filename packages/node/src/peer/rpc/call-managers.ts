@@ -7,7 +7,7 @@ import type { ProtocolName } from "../network/protocols.ts";
 import { overNewConnection, type RpcCallOptions } from "./client.ts";
 
 /** Returns one RPC sender for each of these managers, starting with a random one. */
-export function reachManagers(
+export function createManagerSenders(
   network: Pick<NodeNetwork, "dial" | "clock" | "random">,
   managers: readonly NodeAddresses[],
   protocol: ProtocolName,
@@ -30,14 +30,14 @@ export function reachManagers(
  */
 export async function callAnyManager<M, A>(
   managers: readonly M[],
-  ask: (manager: M) => Promise<A>,
+  call: (manager: M) => Promise<A>,
   isUseful: (answer: A) => boolean = () => true,
   isFinal: (error: unknown) => boolean = () => false,
 ): Promise<A> {
   const errors: unknown[] = [new NodeError("unavailable", "no manager can answer yet")];
   for (const manager of managers) {
     try {
-      const answer = await ask(manager);
+      const answer = await call(manager);
       if (isUseful(answer)) return answer;
     } catch (error) {
       if (isFinal(error)) throw error;

@@ -34,7 +34,7 @@ export class RpcLostError extends Error {
   }
 }
 
-interface Waiting {
+interface PendingCall {
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: Error) => void;
 }
@@ -53,7 +53,7 @@ export type RpcConnection = Pick<Connection, "send" | "frames" | "close" | "dest
 export class RpcClient {
   readonly #dial: () => Promise<RpcConnection>;
   readonly #clock: Pick<Clock, "setTimer">;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingCall>();
   #connection: Promise<RpcConnection> | undefined;
   #nextId = 1;
   /** Unfinished calls, including those that wait for the connection. */
@@ -153,7 +153,7 @@ export class RpcClient {
     else waiting.resolve(response.result);
   }
 
-  #settle(id: number): Waiting | undefined {
+  #settle(id: number): PendingCall | undefined {
     const waiting = this.#waiting.get(id);
     this.#waiting.delete(id);
     return waiting;

@@ -20,7 +20,7 @@ export async function serveRpc(connection: RpcConnection, handler: Server): Prom
         continue;
       }
       inFlight += 1;
-      void answer(request, handler)
+      void handleCall(request, handler)
         .then((response) => connection.send(response))
         .catch(() => connection.destroy())
         .finally(() => {
@@ -44,7 +44,10 @@ export function serveRpcFor(
 }
 
 /** Runs a call and encodes its response. An oversized result becomes an error response. */
-async function answer({ id, method, params }: RpcRequest, handler: Server): Promise<Uint8Array> {
+async function handleCall(
+  { id, method, params }: RpcRequest,
+  handler: Server,
+): Promise<Uint8Array> {
   try {
     return encodeRpc({ id, result: (await handler(method, params)) ?? null });
   } catch (error) {

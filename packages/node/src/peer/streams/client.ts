@@ -40,7 +40,7 @@ export class StreamClient<T extends StreamTable> {
   }
 
   /** Makes a call and resolves to its response. If the upload fails, rejects with that error. */
-  async ask<Name extends Exclude<keyof T, NamesThatReceive<T, "bytes" | "conversation">>>(
+  async call<Name extends Exclude<keyof T, NamesThatReceive<T, "bytes" | "conversation">>>(
     request: { readonly type: Name } & RequestOf<T, Name>,
     ...streams: StreamsArgument<T[Name]>
   ): Promise<ResponseOf<T[Name]>> {
@@ -55,7 +55,7 @@ export class StreamClient<T extends StreamTable> {
     const call = await this.open<Name>(request);
     try {
       yield* call.channel.bytes();
-      await call.answer();
+      await call.readResponse();
     } finally {
       call.channel.close();
     }
@@ -85,7 +85,7 @@ async function completeCall<Answer>(
   { upload, progress }: Streams,
 ): Promise<Answer> {
   try {
-    const answer = answerAfterProgress(call, progress);
+    const answer = readResponseWithProgress(call, progress);
     if (upload === undefined) return await answer;
     // The server may respond before it has read the whole upload, for example to refuse it.
     return await Promise.race([answer, call.upload(upload).then(() => answer)]);
@@ -94,11 +94,11 @@ async function completeCall<Answer>(
   }
 }
 
-async function answerAfterProgress<Answer>(
+async function readResponseWithProgress<Answer>(
   call: OpenCall<Answer>,
   progress: (() => void) | undefined,
 ): Promise<Answer> {
-  if (progress === undefined) return call.answer();
+  if (progress === undefined) return call.readResponse();
   for await (const _sign of call.channel.bytes()) progress();
-  return call.answer();
+  return call.readResponse();
 }

@@ -39,14 +39,14 @@ export class OpenCall<Answer> {
   }
 
   /** Reads the response, and ends the call. */
-  async answer(): Promise<Answer> {
+  async readResponse(): Promise<Answer> {
     const { answerSchema } = this.#options;
     const answer = await this.nextMessage(answerSchema ?? anyMessage);
     this.channel.close();
     return (answerSchema === undefined ? undefined : answer) as Answer;
   }
 
-  /** Uploads data. Rejects only if `source` fails; the end marker is then not sent, so the server cannot mistake a partial upload for a complete one. If the connection closes, {@link answer} reports why. */
+  /** Uploads data. Rejects only if `source` fails; the end marker is then not sent, so the server cannot mistake a partial upload for a complete one. If the connection closes, {@link readResponse} reports why. */
   async upload(source: AsyncIterable<Uint8Array>): Promise<void> {
     for await (const data of source) {
       await this.channel.sendData(data).catch(() => undefined);

@@ -1,7 +1,7 @@
 import type { AttachmentStore } from "@waggle/swarm-agent/docker";
 import { type FullControlApi, ControlError } from "@waggle/swarm-manager";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { callAnyManager, reachManagers } from "../../peer/rpc/call-managers.ts";
+import { callAnyManager, createManagerSenders } from "../../peer/rpc/call-managers.ts";
 import { ATTACH_CALL_TIMEOUT_MS } from "../limits.ts";
 import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
@@ -48,7 +48,7 @@ async function callAny(
   params: unknown,
 ): Promise<unknown> {
   const options = { signal, timeoutMs: ATTACH_CALL_TIMEOUT_MS };
-  const senders = reachManagers(network, managers(), PROTOCOLS.attach.name, options);
+  const senders = createManagerSenders(network, managers(), PROTOCOLS.attach.name, options);
   const isFinal = (error: unknown): boolean =>
     error instanceof RemoteError && !RETRYABLE_CODES.has(error.code);
   try {

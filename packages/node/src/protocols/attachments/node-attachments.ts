@@ -70,8 +70,8 @@ export class NodeAttachments implements AttachmentsPort {
     this.#networks.set(dependencyKey(network), network);
     this.#names.set(network.id, network.spec.name);
     if (this.#names.size <= this.#networks.size + FORMER_NETWORKS_MAX) return;
-    const present = new Set(this.networks().map(({ id }) => id));
-    const oldest = [...this.#names.keys()].find((id) => !present.has(id));
+    const currentIds = new Set(this.networks().map(({ id }) => id));
+    const oldest = [...this.#names.keys()].find((id) => !currentIds.has(id));
     if (oldest !== undefined) this.#names.delete(oldest);
   }
 

@@ -34,14 +34,19 @@ export interface RemoteBlobReplica extends BlobReplica {
   ): Promise<void>;
 }
 
-export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteBlobReplica {
+export function createRemoteReplica(dialer: BlobDialer, manager: ManagerPeer): RemoteBlobReplica {
   const call = async (request: BlobRequest, signal: AbortSignal): Promise<void> =>
-    (await ask(dialer, manager, request, signal)).close();
+    (await sendBlobRequest(dialer, manager, request, signal)).close();
   return {
     nodeId: manager.nodeId,
     read: async (blob, offset, signal) => {
       const request = { type: "read", ...blob, offset, isPacked: true } as const;
-      const { size, isPacked, next, close } = await ask(dialer, manager, request, signal);
+      const { size, isPacked, next, close } = await sendBlobRequest(
+        dialer,
+        manager,
+        request,
+        signal,
+      );
       async function* chunks(): AsyncGenerator<Uint8Array> {
         try {
           for (let at = offset; at < size;) {
@@ -60,7 +65,7 @@ export function remoteHolder(dialer: BlobDialer, manager: ManagerPeer): RemoteBl
   };
 }
 
-interface Answered {
+interface BlobResponseStream {
   readonly size: number;
   readonly isPacked?: boolean | undefined;
   /** The next frame. */
@@ -69,12 +74,12 @@ interface Answered {
 }
 
 /** @throws NodeError `unavailable`, `timeout`, `protocol`; errors of the transport. */
-async function ask(
+async function sendBlobRequest(
   { network, gossip }: BlobDialer,
   { nodeId, address }: ManagerPeer,
   request: BlobRequest,
   signal: AbortSignal,
-): Promise<Answered> {
+): Promise<BlobResponseStream> {
   const addresses = { stored: parseAddress(address), announced: gossip.addressOf(nodeId) };
   const connection = await dialMoved(network, addresses, PROTOCOLS.blobs.name, { nodeId, signal });
   const close = (): void => {

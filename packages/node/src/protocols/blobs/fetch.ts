@@ -5,7 +5,7 @@ import { sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../base/clock.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
 import type { Random } from "../../base/platform.ts";
-import { type BlobDialer, remoteHolder } from "./client.ts";
+import { type BlobDialer, createRemoteReplica } from "./client.ts";
 import { BLOB_ROUND_PAUSE_MS, BLOB_ROUNDS_MAX } from "./limits.ts";
 import type { BlobReplica, WantedBlob } from "./messages.ts";
 
@@ -94,7 +94,7 @@ export function createArtifactSource(options: ArtifactSourceOptions): ArtifactSo
     const remote = others
       .map((peer) => ({ peer, rank: options.random.next() + Number(failed.has(peer.nodeId)) }))
       .sort((a, b) => a.rank - b.rank)
-      .map(({ peer }) => remoteHolder(options, peer));
+      .map(({ peer }) => createRemoteReplica(options, peer));
     const own = options.ownBlobs();
     return own === undefined ? remote : [own, ...remote];
   };

@@ -43,11 +43,11 @@ export function createBlobServer(options: BlobServerOptions): ConnectionHandler 
   const open = new Map<string, number>();
   const { clock, load } = options.platform;
   // Compress one chunk at a time, to leave the rest of the thread pool to the Raft log.
-  const inTurn = oneAtATime();
-  const compressing: CompressionOptions = {
+  const serialize = oneAtATime();
+  const compression: CompressionOptions = {
     qualities: QUALITIES,
     now: () => clock.monotonic(),
-    run: (work) => inTurn(() => load(work())),
+    run: (work) => serialize(() => load(work())),
   };
   return (connection, peer) => {
     const worker = peer?.role === "worker" ? peer : undefined;
@@ -65,7 +65,7 @@ export function createBlobServer(options: BlobServerOptions): ConnectionHandler 
         else open.set(nodeId, left);
       });
     }
-    serve(connection, worker, options, compressing).catch(() => connection.destroy());
+    serve(connection, worker, options, compression).catch(() => connection.destroy());
   };
 }
 
@@ -73,14 +73,14 @@ async function serve(
   connection: Connection,
   worker: Peer | undefined,
   { store, own, copy, platform: { clock } }: BlobServerOptions,
-  compressing: CompressionOptions,
+  compression: CompressionOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void connection.closed.then(() => ended.abort());
-  const inTime = <T>(wait: Promise<T>): Promise<T> =>
+  const withIdleTimeout = <T>(wait: Promise<T>): Promise<T> =>
     wait.finally(clock.setTimer(BLOB_READER_IDLE_MS, () => connection.destroy(), { ref: false }));
   const frames = connection.frames[Symbol.asyncIterator]();
-  const first = await inTime(frames.next());
+  const first = await withIdleTimeout(frames.next());
   if (first.done === true) return;
   const request = decodeJson(first.value, requestSchema, "request");
   const work = async () => {
@@ -90,22 +90,24 @@ async function serve(
     else await copy(request.blobs, request.from, request.delta);
     return undefined;
   };
-  const result = await whileBusy(connection, clock, work()).catch(messageOf);
+  const result = await withKeepalive(connection, clock, work()).catch(messageOf);
   if (typeof result === "string") {
-    await inTime(connection.send(encode({ type: "failed", message: result })));
+    await withIdleTimeout(connection.send(encode({ type: "failed", message: result })));
   } else {
     const isPacked = request.type === "read" ? request.isPacked : undefined;
-    await inTime(connection.send(encode({ type: "done", size: result?.size ?? 0, isPacked })));
+    await withIdleTimeout(
+      connection.send(encode({ type: "done", size: result?.size ?? 0, isPacked })),
+    );
     const chunks =
-      result && (isPacked ? compressForLink(result.chunks, compressing) : result.chunks);
-    for await (const chunk of chunks ?? []) await inTime(connection.send(chunk));
+      result && (isPacked ? compressForLink(result.chunks, compression) : result.chunks);
+    for await (const chunk of chunks ?? []) await withIdleTimeout(connection.send(chunk));
   }
   // The dialer closes the connection when it has read everything.
-  await inTime(frames.next());
+  await withIdleTimeout(frames.next());
   connection.destroy();
 }
 
-function whileBusy<T>(connection: Connection, clock: Clock, work: Promise<T>): Promise<T> {
+function withKeepalive<T>(connection: Connection, clock: Clock, work: Promise<T>): Promise<T> {
   const later = (): (() => void) =>
     clock.setTimer(BLOB_BUSY_INTERVAL_MS, () => {
       connection.send(encode({ type: "busy" })).catch(() => undefined);

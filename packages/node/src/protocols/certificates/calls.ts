@@ -5,7 +5,7 @@ import { grantSchema, knownManagersSchema } from "../../base/identity/identity.t
 import type { NodeAddresses } from "../../peer/network/dial.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
-import { reachManagers } from "../../peer/rpc/call-managers.ts";
+import { createManagerSenders } from "../../peer/rpc/call-managers.ts";
 import { clientOf } from "../../peer/rpc/client.ts";
 
 const request = z.string().max(REQUEST_LENGTH_MAX);
@@ -37,7 +37,7 @@ export function remoteManagers(
   managers: readonly NodeAddresses[],
   signal: AbortSignal,
 ): AuthorityClient[] {
-  return reachManagers(network, managers, PROTOCOLS.renew.name, { signal }).map((send) =>
+  return createManagerSenders(network, managers, PROTOCOLS.renew.name, { signal }).map((send) =>
     // Earlier releases read the name of the call from its request.
     clientOf(RENEW_CALLS, (type, params) => send(type, { ...(params as object), type })),
   );

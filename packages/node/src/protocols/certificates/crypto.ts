@@ -19,10 +19,11 @@ export function authorityCrypto({ clock, random }: Pick<Platform, "clock" | "ran
   let last: Authority | undefined;
   return {
     createRoot: () => rootOf(createAuthority(clock.now(), random)),
-    importRoot: (given) => explained(() => rootOf(importAuthority(given, clock.now()))),
-    crossSign: (present, next) => explained(() => crossSignAuthority(present, next, random)),
+    importRoot: (given) => withControlErrors(() => rootOf(importAuthority(given, clock.now()))),
+    crossSign: (current, next) =>
+      withControlErrors(() => crossSignAuthority(current, next, random)),
     sign: (signer, request, { clusterId, nodeId, role, validityMs }) =>
-      explained(() => {
+      withControlErrors(() => {
         if (last?.key !== signer.key || last.certificate !== signer.certificate) last = signer;
         // This clock may have been set to a time before the root was created.
         const nowMs = Math.max(clock.now(), readAuthority(signer.certificate).notBeforeMs);
@@ -39,7 +40,7 @@ function rootOf({ certificate, key }: Authority): RootAndKey {
   return { root: { certificate, issuer, notAfterMs }, key };
 }
 
-function explained<T>(run: () => T): T {
+function withControlErrors<T>(run: () => T): T {
   try {
     return run();
   } catch (cause) {

@@ -14,7 +14,7 @@ import { type Peer, peerOf } from "../../peer/network/peer.ts";
 const contents = new WeakMap<Credentials, NodeCertificate>();
 
 /** Parses the node certificate, and caches the result. */
-export function contentOf(credentials: Credentials): NodeCertificate {
+export function parseOwnCertificate(credentials: Credentials): NodeCertificate {
   const content = contents.get(credentials) ?? readCertificate(credentials.chain);
   contents.set(credentials, content);
   return content;
@@ -22,7 +22,7 @@ export function contentOf(credentials: Credentials): NodeCertificate {
 
 /** This node as its peers see it. `undefined` without a certificate. */
 export function ownPeer({ credentials, trust }: Identity, nowMs: number): Peer | undefined {
-  return credentials && trust && peerOf(contentOf(credentials), trust, nowMs);
+  return credentials && trust && peerOf(parseOwnCertificate(credentials), trust, nowMs);
 }
 
 /** What this node reports to the managers. */
@@ -39,14 +39,16 @@ export function isAccepted(chain: string, { root }: Trust, nowMs: number): boole
 
 /** Whether the certificate is due for renewal. The renewal time is derived from the key, so it is random but stable across restarts. */
 export function isDueByClock(credentials: Credentials, nowMs: number): boolean {
-  const content = contentOf(credentials);
+  const content = parseOwnCertificate(credentials);
   const random = Number.parseInt(content.keyHash.slice(0, 8), 16) / 2 ** 32;
   return nowMs >= renewalTime(content, random);
 }
 
 /** Tells users that the leader signed a certificate at a time that does not fit this clock. */
 export function describeClocks(credentials: Credentials, nowMs: number): string {
-  const signed = new Date(contentOf(credentials).notBeforeMs + NODE_BACKDATING_MS).toISOString();
+  const signed = new Date(
+    parseOwnCertificate(credentials).notBeforeMs + NODE_BACKDATING_MS,
+  ).toISOString();
   return (
     `the clocks of this machine and of the leader differ: it is ${new Date(nowMs).toISOString()} here, and the leader signed a` +
     ` certificate at ${signed}. Correct the wrong one, for example with \`timedatectl set-ntp true\``
@@ -59,7 +61,7 @@ export function renewalReason(
   trust: Trust,
   nowMs: number,
 ): "role" | "root" | "time" | undefined {
-  const { role, isRevoked } = peerOf(contentOf(credentials), trust, nowMs);
+  const { role, isRevoked } = peerOf(parseOwnCertificate(credentials), trust, nowMs);
   if (isRevoked || role !== trust.role) return "role";
   if (credentials.issuer.publicKey !== trust.issuer.publicKey) return "root";
   return credentials.isProvisional || isDueByClock(credentials, nowMs) ? "time" : undefined;

@@ -18,7 +18,7 @@ import {
 } from "../limits.ts";
 import type { AuthorityClient } from "./calls.ts";
 import {
-  contentOf,
+  parseOwnCertificate,
   describeClocks,
   isAccepted,
   isDueByClock,
@@ -52,7 +52,7 @@ function explainRefusal(error: unknown): string {
   );
 }
 
-export interface KeeperOptions {
+export interface CertificateRenewerOptions {
   readonly identity: IdentityStore;
   /** The manager on this node, if there is one that has the swarm's state. */
   readonly local: () => readonly AuthorityClient[];
@@ -73,7 +73,7 @@ export class CertificateRenewer {
   problem = "";
   /** Whether the problem is that the managers do not know this node. */
   wasRemoved = false;
-  readonly #options: KeeperOptions;
+  readonly #options: CertificateRenewerOptions;
   readonly #clock: Clock;
   readonly #random: Random;
   #woken = new AbortController();
@@ -83,7 +83,7 @@ export class CertificateRenewer {
   readonly #clockBackoff = new Backoff(CERTIFICATE_CHECK_MS, WRONG_CLOCK_RENEWAL_MS_MAX);
   #pausedUntilMs = 0;
 
-  constructor(options: KeeperOptions) {
+  constructor(options: CertificateRenewerOptions) {
     this.#options = options;
     this.#clock = options.platform.clock;
     this.#random = options.platform.random;
@@ -204,7 +204,7 @@ export class CertificateRenewer {
     const answer = await callAnyManager(managers, (each) => each.issue({ nodeId, request }));
     if (answer.certificate === undefined) throw new TypeError("the answer has no certificate");
     const credentials = { ...answer.certificate, key, isProvisional: false };
-    if (contentOf(credentials).notAfterMs < this.#clock.now())
+    if (parseOwnCertificate(credentials).notAfterMs < this.#clock.now())
       throw new NodeError("wrong-clock", describeClocks(credentials, this.#clock.now()));
     // The session may have brought later changes meanwhile.
     identity.adoptTrust(answer.trust, { isLatest: identity.current.trust === known });
@@ -234,7 +234,7 @@ export class CertificateRenewer {
   }
 
   #warnIfBehind(credentials: Credentials): void {
-    const isBehind = this.#clock.now() < contentOf(credentials).notBeforeMs;
+    const isBehind = this.#clock.now() < parseOwnCertificate(credentials).notBeforeMs;
     if (isBehind && !this.#isClockBehind)
       this.#options.logger.warn(describeClocks(credentials, this.#clock.now()));
     this.#isClockBehind = isBehind;

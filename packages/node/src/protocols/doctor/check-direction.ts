@@ -5,14 +5,7 @@ import { WIREGUARD_PORT_DEFAULT } from "@waggle/host-network";
 import type { NetworkSpec } from "@waggle/swarm-state";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
-import {
-  onNode,
-  openPath,
-  openPort,
-  openTunnels,
-  openTunnelsWithIptables,
-  RESTART,
-} from "./fixes.ts";
+import { onNode, pathFix, portFix, tunnelFix, iptablesTunnelFix, RESTART } from "./fixes.ts";
 import type { Datagram } from "./messages.ts";
 
 /** One direction between two nodes. */
@@ -32,7 +25,7 @@ interface CheckResult {
   readonly isHarmless?: boolean;
 }
 
-type Arrived = ReadonlySet<Datagram>;
+type ArrivedDatagrams = ReadonlySet<Datagram>;
 
 const UDP_PURPOSES = {
   "gossip-port": "the node's port, for gossip",
@@ -69,7 +62,7 @@ function checkTcp(direction: Direction): Promise<CheckResult[]> {
     const failure = await from.calls.connect({ host: to.address.host, port });
     const message = `TCP port ${port} (${purpose}) is blocked: ${failure}`;
     const problem =
-      failure === "" ? undefined : { message, fix: openPort(to, "tcp", port, from.address.host) };
+      failure === "" ? undefined : { message, fix: portFix(to, "tcp", port, from.address.host) };
     // Nodes with overlay networks send no task's traffic through their relays' port.
     const isHarmless = name === "relay-port" && haveOverlay(direction);
     return { check: name, what: `TCP ${port}`, problem, isHarmless };
@@ -101,7 +94,7 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
   const gossip = probesOf(direction, to.address.port, "node");
   if (!haveOverlay(direction))
     return [
-      judgePort(direction, "gossip-port", gossip, await exchange(direction, [gossip.inside])),
+      evaluatePort(direction, "gossip-port", gossip, await exchange(direction, [gossip.inside])),
     ];
   const vxlan = probesOf(direction, vxlanPort, "host");
   const wireGuard = probesOf(direction, WIREGUARD_PORT_DEFAULT, "host");
@@ -119,31 +112,31 @@ async function checkUdp(direction: Direction): Promise<CheckResult[]> {
     ...sizes,
     ...tunnels.map(({ datagram }) => datagram),
   ]);
-  const outcomes = [judgePort(direction, "gossip-port", gossip, arrived)];
+  const outcomes = [evaluatePort(direction, "gossip-port", gossip, arrived)];
   const isVxlanOpen = arrived.has(vxlan.inside);
   const isBlockedInside =
     !isVxlanOpen &&
     arrived.has(vxlan.outside) &&
     !tunnels.some(({ datagram }) => arrived.has(datagram));
   if (!encryptsAll || isVxlanOpen)
-    outcomes.push(judgePort(direction, "vxlan-port", vxlan, arrived));
+    outcomes.push(evaluatePort(direction, "vxlan-port", vxlan, arrived));
   // Without a tunnel to try, a rule for the devices of WireGuard may allow the port.
   else if (isBlockedInside)
     outcomes.push({ ...blockedInside(direction), isHarmless: tunnels.length === 0 });
   if (canEncrypt) {
     const isHarmless = !encryptsAll && !tunnels.some(({ spec }) => spec.encrypted === true);
-    outcomes.push({ ...judgePort(direction, "wireguard-port", wireGuard, arrived), isHarmless });
+    outcomes.push({ ...evaluatePort(direction, "wireguard-port", wireGuard, arrived), isHarmless });
   }
   const hasOtherSource = needsSource && isVxlanOpen && !arrived.has(fromOwn);
   if (hasOtherSource) outcomes.push(otherSource(direction));
-  if (arrived.has(carrier)) outcomes.push(judgeSizes(direction, sizes, arrived));
+  if (arrived.has(carrier)) outcomes.push(evaluateMtu(direction, sizes, arrived));
   // An earlier finding explains why the other tunnels fail.
   const shouldWork = ({ encrypted }: NetworkSpec): boolean =>
     encrypted === true
       ? arrived.has(wireGuard.inside) && !isBlockedInside
       : isVxlanOpen && !hasOtherSource;
   for (const { spec, datagram } of tunnels)
-    if (shouldWork(spec)) outcomes.push(judgeTunnel(direction, spec, arrived.has(datagram)));
+    if (shouldWork(spec)) outcomes.push(evaluateTunnel(direction, spec, arrived.has(datagram)));
   return outcomes;
 }
 
@@ -157,11 +150,11 @@ function tunnelProbes({ from, to }: Direction): { spec: NetworkSpec; datagram: D
     }));
 }
 
-function judgePort(
+function evaluatePort(
   direction: Direction,
   check: keyof typeof UDP_PURPOSES,
   { inside, outside }: PortProbes,
-  arrived: Arrived,
+  arrived: ArrivedDatagrams,
 ): CheckResult {
   const { from, to } = direction;
   const { port } = inside;
@@ -169,8 +162,8 @@ function judgePort(
   // Only nodes with overlay networks count packets before their firewall.
   const fix =
     haveOverlay(direction) && !arrived.has(outside)
-      ? openPath(nameOf(from), nameOf(to), "udp", port)
-      : openPort(to, "udp", port, from.address.host);
+      ? pathFix(nameOf(from), nameOf(to), "udp", port)
+      : portFix(to, "udp", port, from.address.host);
   const problem = { message: `UDP port ${port} (${UDP_PURPOSES[check]}) is blocked`, fix };
   return { check, what: `UDP ${port}`, problem: arrived.has(inside) ? undefined : problem };
 }
@@ -180,7 +173,7 @@ function blockedInside({ to, vxlanPort }: Direction): CheckResult {
   const message = `the firewall of ${to.name} blocks UDP port ${vxlanPort}. Encrypted networks need that port over IPv6 on its devices wgle-*`;
   const problem = {
     message,
-    fix: openTunnels(to, vxlanPort) ?? openTunnelsWithIptables(to, vxlanPort),
+    fix: tunnelFix(to, vxlanPort) ?? iptablesTunnelFix(to, vxlanPort),
   };
   return { check: "vxlan-port", what: `UDP ${vxlanPort}`, problem };
 }
@@ -205,10 +198,10 @@ function packetSizes({ from, to }: Direction): number[] {
   return [largest, ...COMMON_MTUS.filter((size) => size < largest)];
 }
 
-function judgeSizes(
+function evaluateMtu(
   { from }: Direction,
   sizes: readonly Datagram[],
-  arrived: Arrived,
+  arrived: ArrivedDatagrams,
 ): CheckResult {
   const needed = sizes[0]?.bytes;
   const fitting = sizes.find((size) => arrived.has(size))?.bytes ?? 576;
@@ -220,13 +213,13 @@ function judgeSizes(
   return { check: "mtu", what: `MTU ${needed}`, problem: fitting === needed ? undefined : problem };
 }
 
-function judgeTunnel(
+function evaluateTunnel(
   { from, to, vxlanPort }: Direction,
   { name: network, encrypted }: NetworkSpec,
   hasArrived: boolean,
 ): CheckResult {
   // A rule for the addresses of nodes does not cover the inside of WireGuard.
-  const opening = encrypted === true ? openTunnels(to, vxlanPort) : undefined;
+  const opening = encrypted === true ? tunnelFix(to, vxlanPort) : undefined;
   const problem = {
     message: `the port is open, but packets of the network ${network} do not arrive`,
     fix:
@@ -237,7 +230,7 @@ function judgeTunnel(
 }
 
 /** Repeats the datagrams until all have arrived, or for two seconds. Returns those that did. */
-async function exchange({ from, to }: Direction, datagrams: Datagram[]): Promise<Arrived> {
+async function exchange({ from, to }: Direction, datagrams: Datagram[]): Promise<ArrivedDatagrams> {
   const probes = { token: randomInt(2 ** 32), datagrams };
   await to.calls.expect(probes);
   let arrived: readonly boolean[] = [];

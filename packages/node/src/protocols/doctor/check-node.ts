@@ -4,7 +4,7 @@ import { conditionsOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
 import { missingPartOfEarlierNode } from "./earlier-releases.ts";
-import { onNode, openDns, openForwarding, provide } from "./fixes.ts";
+import { onNode, dnsFix, forwardingFix, prerequisiteFix } from "./fixes.ts";
 
 type Problem = Omit<Finding, "subject">;
 
@@ -24,9 +24,11 @@ export async function checkNode(
   const subject = node.name;
   if (noOverlay !== undefined) {
     const { reason, isExpected, missing = missingPartOfEarlierNode(reason) } = noOverlay;
-    const message = `has no overlay networks, so tasks use the relay. ${withoutStop(reason)}`;
+    const message = `has no overlay networks, so tasks use the relay. ${withoutFinalPeriod(reason)}`;
     const level = isExpected ? "warning" : "fault";
-    return [{ level, check: "overlay", subject, message, ...fixOf(provide(node, missing)) }];
+    return [
+      { level, check: "overlay", subject, message, ...fixOf(prerequisiteFix(node, missing)) },
+    ];
   }
   const member = await checkAsMember(node, otherHost);
   const problems = [
@@ -42,9 +44,9 @@ export async function checkNode(
 function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<Problem> {
   const { noEncryption, hasConntrack, portProblems } = node.facts;
   if (noEncryption !== undefined && needsWireGuard) {
-    const message = `cannot join encrypted networks. ${withoutStop(noEncryption)}`;
+    const message = `cannot join encrypted networks. ${withoutFinalPeriod(noEncryption)}`;
     const missing = node.facts.missingForEncryption ?? missingPartOfEarlierNode(noEncryption);
-    yield { level: "fault", check: "wireguard", message, ...fixOf(provide(node, missing)) };
+    yield { level: "fault", check: "wireguard", message, ...fixOf(prerequisiteFix(node, missing)) };
   }
   if (!hasConntrack) {
     const message = "the program conntrack is missing, so UDP clients stay with stopped tasks";
@@ -105,11 +107,11 @@ async function checkAsMember(
   const problems: Problem[] = [];
   if (!resolves) {
     const message = `tasks get no answer from the node's DNS server at ${address}, UDP port 53`;
-    problems.push({ level: "fault", check: "dns-port", message, fix: openDns(node) });
+    problems.push({ level: "fault", check: "dns-port", message, fix: dnsFix(node) });
   }
   if (!forwards) {
     const message = "the host does not forward the packets of tasks and published ports";
-    problems.push({ level: "fault", check: "forwarding", message, fix: openForwarding(node) });
+    problems.push({ level: "fault", check: "forwarding", message, fix: forwardingFix(node) });
   }
   return problems;
 }
@@ -126,6 +128,6 @@ function fixOf(fix: string | undefined): Pick<Finding, "fix"> {
   return fix === undefined ? {} : { fix };
 }
 
-function withoutStop(sentence: string): string {
+function withoutFinalPeriod(sentence: string): string {
   return sentence.replace(/\.$/, "");
 }

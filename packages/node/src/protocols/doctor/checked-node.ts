@@ -8,7 +8,7 @@ import { DOCTOR_NETWORKS_MAX, DOCTOR_PROGRAM_TIMEOUT_MS } from "../limits.ts";
 import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import type { Finding } from "../../base/finding.ts";
-import { type FixTarget, openPort } from "./fixes.ts";
+import { type FixTarget, portFix } from "./fixes.ts";
 import { DOCTOR_CALLS, type Facts } from "./messages.ts";
 import { tryConnect } from "./try-connect.ts";
 
@@ -86,7 +86,7 @@ async function explainFailure(
   }
   if (failure !== "") {
     const message = `TCP to ${where} fails (${failure}): the host is down, or a firewall drops it`;
-    return { message, fix: openPort({ name, firewall: undefined }, "tcp", address.port) };
+    return { message, fix: portFix({ name, firewall: undefined }, "tcp", address.port) };
   }
   if (codeOf(cause) === "refused") {
     const message = `not checked, because it refuses probes (${messageOf(cause)})`;

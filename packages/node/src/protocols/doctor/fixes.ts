@@ -47,7 +47,7 @@ const DNS: FirewallRule = {
 };
 
 /** How to let packets reach a port of a node. With the IP address `source`, it is opened for no other. */
-export function openPort(
+export function portFix(
   node: FixTarget,
   protocol: "tcp" | "udp",
   port: number,
@@ -55,7 +55,7 @@ export function openPort(
 ): string {
   const family = isIP(source);
   const ip = family === 6 ? "ip6" : "ip";
-  const opening: FirewallRule = {
+  const rule: FirewallRule = {
     hook: "input",
     family: family === 0 ? undefined : ip,
     ufw:
@@ -70,13 +70,13 @@ export function openPort(
     nft: [`${family === 0 ? "" : `${ip} saddr ${source} `}${protocol} dport ${port}`],
   };
   const between = `allow ${protocol.toUpperCase()} port ${port} in the firewalls between the nodes, such as a security group`;
-  if (node.firewall !== undefined) return open(node, opening) ?? between;
-  const plain = onNode(node, iptablesCommand(`${ip}tables`, "filter", "INPUT", opening));
+  if (node.firewall !== undefined) return firewallCommand(node, rule) ?? between;
+  const plain = onNode(node, iptablesCommand(`${ip}tables`, "filter", "INPUT", rule));
   return `${between}. For ufw and firewalld, run \`${OPEN_FIREWALLS}\`. For plain iptables, ${plain}`;
 }
 
 /** VXLAN inside of WireGuard. The port stays closed on all other devices. */
-function tunnelOpening(port: number): FirewallRule {
+function tunnelRule(port: number): FirewallRule {
   return {
     hook: "input",
     family: "ip6",
@@ -88,30 +88,33 @@ function tunnelOpening(port: number): FirewallRule {
 }
 
 /** How to let VXLAN pass inside of WireGuard. `undefined` if no known rules of this node can block it. */
-export function openTunnels(node: FixTarget, port: number): string | undefined {
-  return open(node, tunnelOpening(port));
+export function tunnelFix(node: FixTarget, port: number): string | undefined {
+  return firewallCommand(node, tunnelRule(port));
 }
 
-/** Like `openTunnels`, for rules that the node cannot list, such as those of ip6tables-legacy. */
-export function openTunnelsWithIptables(node: FixTarget, port: number): string {
-  return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelOpening(port)));
+/** Like `tunnelFix`, for rules that the node cannot list, such as those of ip6tables-legacy. */
+export function iptablesTunnelFix(node: FixTarget, port: number): string {
+  return onNode(node, iptablesCommand("ip6tables", "filter", "INPUT", tunnelRule(port)));
 }
 
 /** Advice for packets that are dropped before they reach the node. */
-export function openPath(from: string, to: string, protocol: "tcp" | "udp", port: number): string {
+export function pathFix(from: string, to: string, protocol: "tcp" | "udp", port: number): string {
   return `allow ${protocol.toUpperCase()} port ${port} from ${from} to ${to} in the firewalls between them, such as a security group`;
 }
 
-export function openForwarding(node: FixTarget): string {
-  return open(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
+export function forwardingFix(node: FixTarget): string {
+  return firewallCommand(node, FORWARDING) ?? onNode(node, "sysctl -w net.ipv4.ip_forward=1");
 }
 
-export function openDns(node: FixTarget): string {
-  return open(node, DNS) ?? `read the log of the node on ${node.name}`;
+export function dnsFix(node: FixTarget): string {
+  return firewallCommand(node, DNS) ?? `read the log of the node on ${node.name}`;
 }
 
 /** The command that gives the node what it lacks. */
-export function provide(node: FixTarget, missing: MissingPart | undefined): string | undefined {
+export function prerequisiteFix(
+  node: FixTarget,
+  missing: MissingPart | undefined,
+): string | undefined {
   if (missing === undefined) return undefined;
   if (missing.kind === "package")
     return onNode(node, `apt-get install ${missing.name} && ${RESTART}`);
@@ -126,23 +129,21 @@ export function onNode({ name }: FixTarget, command: string): string {
 }
 
 /** The command that opens the firewall. `undefined` if none of this node's rules can be the cause. */
-function open(node: FixTarget, opening: FirewallRule): string | undefined {
+function firewallCommand(node: FixTarget, rule: FirewallRule): string | undefined {
   const { manager, chains = [] } = node.firewall ?? {};
-  if (manager === "ufw") return onNode(node, opening.ufw);
+  if (manager === "ufw") return onNode(node, rule.ufw);
   if (manager === "firewalld")
-    return onNode(node, `firewall-cmd --permanent ${opening.firewalld} && firewall-cmd --reload`);
+    return onNode(node, `firewall-cmd --permanent ${rule.firewalld} && firewall-cmd --reload`);
   const all = chains.filter(
     ({ hook, family }) =>
-      hook === opening.hook && (family === "inet" || family === (opening.family ?? family)),
+      hook === rule.hook && (family === "inet" || family === (rule.family ?? family)),
   );
   // The node opens the FORWARD chain of iptables itself.
   const others = all.filter(({ table, name }) => table !== "filter" || name !== "FORWARD");
   const commands = (others.length > 0 ? others : all).map(({ family, table, name, hook }) => {
     if (family !== "inet" && name === hook.toUpperCase())
-      return iptablesCommand(`${family}tables`, table, name, opening);
-    const rules = opening.nft.map(
-      (match) => `insert rule ${family} ${table} ${name} ${match} accept`,
-    );
+      return iptablesCommand(`${family}tables`, table, name, rule);
+    const rules = rule.nft.map((match) => `insert rule ${family} ${table} ${name} ${match} accept`);
     return `nft '${rules.join("; ")}'`;
   });
   return commands.length === 0 ? undefined : onNode(node, commands.join(" && "));
@@ -152,8 +153,8 @@ function iptablesCommand(
   program: string,
   table: string,
   chain: string,
-  opening: FirewallRule,
+  rule: FirewallRule,
 ): string {
   const start = table === "filter" ? program : `${program} -t ${table}`;
-  return opening.iptables.map((match) => `${start} -I ${chain} ${match} -j ACCEPT`).join(" && ");
+  return rule.iptables.map((match) => `${start} -I ${chain} ${match} -j ACCEPT`).join(" && ");
 }

@@ -80,14 +80,14 @@ export async function findHolder(
   };
   if (status.state === "down" && gossip.addressOf(nodeId) === undefined) return undefined;
   for (let attempt = 1; ; attempt++) {
-    const ask = async (signal: AbortSignal) => ({
+    const query = async (signal: AbortSignal) => ({
       runId: await identify(network, { nodeId, address }, claim, signal),
       isLate: signal.aborted && unwanted?.aborted !== true,
     });
     const { runId, isLate } = await withDeadline(
       network.clock,
       HOLDER_RESPONSE_TIMEOUT_MS,
-      ask,
+      query,
       unwanted,
     );
     if (runId !== undefined) return runId;

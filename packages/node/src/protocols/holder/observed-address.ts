@@ -15,14 +15,14 @@ export async function queryObservedAddress(
 ): Promise<string | undefined> {
   let seen: string | undefined;
   for (const peer of peers.slice(0, WITNESSES_MAX)) {
-    const ask = (signal: AbortSignal): Promise<string | null> => {
+    const query = (signal: AbortSignal): Promise<string | null> => {
       const dial = () => network.dial(peer, PROTOCOLS.holder.name, { signal });
       return clientOf(HOLDER_CALLS, overNewConnection(dial, network.clock, { signal }))[
         "where-seen"
       ](own);
     };
     // The peer may be down, or of an earlier release.
-    const answer = await withDeadline(network.clock, HOLDER_CHECK_MS, ask, stopped).catch(
+    const answer = await withDeadline(network.clock, HOLDER_CHECK_MS, query, stopped).catch(
       () => undefined,
     );
     if (answer === null || stopped.aborted) return undefined;

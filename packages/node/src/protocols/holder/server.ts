@@ -44,7 +44,8 @@ export function serveHolder(options: HolderServerOptions): string {
     const gone = new AbortController();
     void connection.closed.then(() => gone.abort());
     const handlers: Handlers<typeof HOLDER_CALLS> = {
-      "find-holder": async () => (await addressOfHolder(options, peer, host, gone.signal)) ?? null,
+      "find-holder": async () =>
+        (await findHolderAddress(options, peer, host, gone.signal)) ?? null,
       "where-seen": (address) =>
         peer === undefined
           ? null
@@ -67,7 +68,7 @@ export function serveHolder(options: HolderServerOptions): string {
   return runId;
 }
 
-async function addressOfHolder(
+async function findHolderAddress(
   options: HolderServerOptions,
   peer: Peer | undefined,
   host: string,

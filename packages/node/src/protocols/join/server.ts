@@ -33,22 +33,22 @@ export function createJoinServer(
 ): (connection: Connection) => Promise<void> {
   const all = new Set<Connection>();
   /** Connections that have not presented a valid token yet, oldest first. They must not starve others. */
-  const strangers = new Set<Connection>();
+  const unauthenticated = new Set<Connection>();
   const forget = (connection: Connection): void => {
     all.delete(connection);
-    strangers.delete(connection);
+    unauthenticated.delete(connection);
   };
   return async (connection) => {
     all.add(connection);
-    strangers.add(connection);
-    const [oldest = connection] = strangers;
+    unauthenticated.add(connection);
+    const [oldest = connection] = unauthenticated;
     if (all.size > CONCURRENT_JOINS_MAX) {
       forget(oldest);
       oldest.destroy();
     }
     const cancelTimer = options.clock.setTimer(JOIN_TIMEOUT_MS, () => connection.destroy());
     try {
-      await handleJoin(connection, options, () => strangers.delete(connection));
+      await handleJoin(connection, options, () => unauthenticated.delete(connection));
     } catch (error) {
       const refused = { type: "refused", code: codeOf(error), message: messageOf(error) } as const;
       await connection.send(encodeJoinMessage(refused)).catch(() => undefined);

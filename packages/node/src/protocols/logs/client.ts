@@ -59,7 +59,7 @@ export async function* readTaskLogs(
 }
 
 /** Ignores a node's refusal of a task that it has not received yet, or has removed without any output. No lines are lost in those cases. */
-export async function* unlessAbsent<T>(
+export async function* ignoreAbsentTask<T>(
   log: AsyncIterable<T>,
   mayBeAbsent: () => boolean,
 ): AsyncGenerator<T> {

@@ -65,19 +65,19 @@ export function connectLogs(network: Pick<NodeNetwork, "dial" | "clock">, node: 
     async *search(search, signal): AsyncGenerator<LogFinding> {
       const call = await connect(signal).open({ type: "search", ...search });
       try {
-        yield* decodeFindings(untilSilent(call.channel.bytes(), clock), clock);
-        if ((await orTimeout(clock, LOG_SEARCH_SILENCE_MS, call.answer())) === "timeout")
+        yield* decodeFindings(withIdleTimeout(call.channel.bytes(), clock), clock);
+        if ((await orTimeout(clock, LOG_SEARCH_SILENCE_MS, call.readResponse())) === "timeout")
           throw noAnswer();
       } finally {
         call.channel.close();
       }
     },
     prune: async () =>
-      (await connect(timeoutSignal(clock, LOG_PRUNE_MS_MAX)).ask({ type: "prune" })).bytes,
+      (await connect(timeoutSignal(clock, LOG_PRUNE_MS_MAX)).call({ type: "prune" })).bytes,
   };
 }
 
-async function* untilSilent(chunks: AsyncGenerator<Uint8Array>, clock: Clock) {
+async function* withIdleTimeout(chunks: AsyncGenerator<Uint8Array>, clock: Clock) {
   for (;;) {
     const next = await orTimeout(clock, LOG_SEARCH_SILENCE_MS, chunks.next());
     if (next === "timeout") throw noAnswer();

@@ -32,7 +32,7 @@ export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions
     exec: async (command, input) => {
       const call = await node.open({ type: "exec", taskId, command });
       const streams = await joinTerminal(call, command.stdin ? input : undefined);
-      return { ...streams, exitCode: async () => (await call.answer()).exitCode };
+      return { ...streams, exitCode: async () => (await call.readResponse()).exitCode };
     },
     attach: async (position, input) => {
       const call = await node.open({ type: "attach", taskId, position });
@@ -40,14 +40,14 @@ export function createRemoteAccess({ taskId, dial, signal }: RemoteAccessOptions
       /** Fails unless the node confirms that the output is complete. */
       async function* wholeOutput(): AsyncGenerator<ExecOutput> {
         yield* streams.output;
-        await call.answer();
+        await call.readResponse();
       }
       return { ...streams, output: wholeOutput() };
     },
-    stat: async (path) => (await node.ask({ type: "stat", taskId, path })).stat,
+    stat: async (path) => (await node.call({ type: "stat", taskId, path })).stat,
     readArchive: (path) => node.download({ type: "read", taskId, path }),
     writeArchive: (path, upload, options) =>
-      node.ask({ type: "write", taskId, path, ...options }, { upload }).catch(rethrow),
+      node.call({ type: "write", taskId, path, ...options }, { upload }).catch(rethrow),
   };
 }
 

@@ -68,18 +68,18 @@ export const COPY_CALLS = {
 
 export function remoteCopies(node: StreamClient<typeof COPY_CALLS>): VolumeCopies {
   return {
-    inspect: async (storeId) => (await node.ask({ type: "inspect", storeId })).stored,
+    inspect: async (storeId) => (await node.call({ type: "inspect", storeId })).stored,
     changes: (request) => node.download({ ...request, type: "changes" }),
-    advance: (request) => node.ask({ ...request, type: "advance" }),
+    advance: (request) => node.call({ ...request, type: "advance" }),
     receive: async (request, upload, progress) =>
-      (await node.ask({ ...request, type: "receive" }, { upload, progress })).result,
+      (await node.call({ ...request, type: "receive" }, { upload, progress })).result,
     copyHere: async (request, progress) =>
-      (await node.ask({ ...request, type: "copyHere" }, { progress })).result,
+      (await node.call({ ...request, type: "copyHere" }, { progress })).result,
     unpack: (storeId, stages, progress, options) =>
-      node.ask({ type: "unpack", storeId, stages, ...options }, { progress }),
-    loadImage: (request, progress) => node.ask({ ...request, type: "loadImage" }, { progress }),
-    setAside: (name, options) => node.ask({ type: "setAside", name, ...options }),
-    remove: (storeId) => node.ask({ type: "remove", storeId }),
+      node.call({ type: "unpack", storeId, stages, ...options }, { progress }),
+    loadImage: (request, progress) => node.call({ ...request, type: "loadImage" }, { progress }),
+    setAside: (name, options) => node.call({ type: "setAside", name, ...options }),
+    remove: (storeId) => node.call({ type: "remove", storeId }),
   };
 }
 

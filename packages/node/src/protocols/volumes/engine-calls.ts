@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { labels, moveAttempt, name, objectId, textsOf } from "./format.ts";
+import { labels, moveAttempt, name, objectId, decodeTextFrames } from "./format.ts";
 
 const facts: z.ZodType<VolumeFacts> = z.object({
   identity: z.string(),
@@ -27,11 +27,11 @@ export const ENGINE_CALLS = {
 
 export function remoteVolumes(node: StreamClient<typeof ENGINE_CALLS>): VolumeAccess {
   return {
-    inspect: async (name) => (await node.ask({ type: "inspect", name })).facts,
+    inspect: async (name) => (await node.call({ type: "inspect", name })).facts,
     read: (name) => node.download({ type: "read", name }),
-    checksums: (name) => textsOf(node.download({ type: "checksums", name })),
-    write: (name, upload, options) => node.ask({ type: "write", name, ...options }, { upload }),
-    discard: (name, moveId) => node.ask({ type: "discard", name, moveId }),
+    checksums: (name) => decodeTextFrames(node.download({ type: "checksums", name })),
+    write: (name, upload, options) => node.call({ type: "write", name, ...options }, { upload }),
+    discard: (name, moveId) => node.call({ type: "discard", name, moveId }),
   };
 }
 

@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { StreamClient } from "../../peer/streams/client.ts";
 import type { StreamHandlers } from "../../peer/streams/server.ts";
 import type { StreamTable } from "../../peer/streams/table.ts";
-import { labels, moveAttempt, name, objectId, textsOf } from "./format.ts";
+import { labels, moveAttempt, name, objectId, decodeTextFrames } from "./format.ts";
 
 const noFields: z.ZodType<object> = z.object({});
 
@@ -27,14 +27,14 @@ export const FILE_CALLS = {
 
 export function remoteFiles(node: StreamClient<typeof FILE_CALLS>): VolumeFiles {
   return {
-    obstacle: async () => (await node.ask({ type: "obstacle" })).obstacle,
+    obstacle: async () => (await node.call({ type: "obstacle" })).obstacle,
     pack: (name) => node.download({ type: "pack", name }),
     stage: async (name, upload, options) =>
-      (await node.ask({ type: "stage", name, ...options }, { upload })).warnings,
-    stateOf: async (moveId) => (await node.ask({ type: "state", moveId })).state,
-    digests: (name) => textsOf(node.download({ type: "digests", name })),
-    swap: (moveId, { replaces }) => node.ask({ type: "swap", moveId, replaces }),
-    leave: (name, departure) => node.ask({ type: "leave", name, ...departure }),
+      (await node.call({ type: "stage", name, ...options }, { upload })).warnings,
+    stateOf: async (moveId) => (await node.call({ type: "state", moveId })).state,
+    digests: (name) => decodeTextFrames(node.download({ type: "digests", name })),
+    swap: (moveId, { replaces }) => node.call({ type: "swap", moveId, replaces }),
+    leave: (name, departure) => node.call({ type: "leave", name, ...departure }),
   };
 }
 

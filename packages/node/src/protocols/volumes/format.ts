@@ -41,6 +41,6 @@ export const VOLUME_RESPONSE_FORMAT: ResponseFormat = {
 };
 
 /** Reads a download in which each frame is one text. */
-export async function* textsOf(frames: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+export async function* decodeTextFrames(frames: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   for await (const data of frames) yield Buffer.from(data).toString();
 }

@@ -37,12 +37,12 @@ export const POINT_CALLS = {
 
 export function remotePoints(node: StreamClient<typeof POINT_CALLS>): VolumePoints {
   return {
-    history: async (storeId) => (await node.ask({ type: "history", storeId })).history,
+    history: async (storeId) => (await node.call({ type: "history", storeId })).history,
     read: (request) => node.download({ ...request, type: "read" }),
-    check: (storeId, progress) => node.ask({ type: "check", storeId }, { progress }),
+    check: (storeId, progress) => node.call({ type: "check", storeId }, { progress }),
     sendStore: (storeId) => node.download({ type: "sendStore", storeId }),
     receiveStore: (request, upload, progress) =>
-      node.ask({ ...request, type: "receiveStore" }, { upload, progress }),
+      node.call({ ...request, type: "receiveStore" }, { upload, progress }),
   };
 }
 

@@ -19,18 +19,18 @@ export async function openDataDirectory(
   { isForGroup = false } = {},
 ): Promise<() => Promise<void>> {
   await assertSocketFree(socketPath);
-  await usable("data directory", directory, async () => {
+  await preparePath("data directory", directory, async () => {
     await makeDirectory(resolve(directory));
     await assertWritable(directory);
   });
   const socketDirectory = dirname(resolve(socketPath));
-  await usable("socket", socketPath, () =>
+  await preparePath("socket", socketPath, () =>
     makeDirectory(socketDirectory, isForGroup ? 0o755 : 0o700),
   );
   return lockDataDirectory(directory);
 }
 
-async function usable(
+async function preparePath(
   what: "data directory" | "socket",
   path: string,
   prepare: () => Promise<void>,

@@ -12,9 +12,9 @@ import {
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
 import { engineSocketOf, type Tenancy } from "../../base/setup.ts";
-import { endRelay } from "../../task-networks/relay/start-node-relay.ts";
+import { stopLeftoverRelay } from "../../task-networks/relay/start-node-relay.ts";
 import { systemDisk } from "../disk.ts";
-import { removeLeftNetworks } from "../host-network.ts";
+import { removeLeftoverNetworks } from "../host-network.ts";
 import { isServed } from "../socket-path.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
 import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
@@ -25,7 +25,7 @@ function socketOf(nodeId: string): string {
 }
 
 /** Shows other nodes of this machine that this one runs, wherever its data directory is, until `signal` is aborted. */
-function showRunning(nodeId: string, signal: AbortSignal): void {
+function announceRunning(nodeId: string, signal: AbortSignal): void {
   if (process.platform !== "linux") return;
   createServer((connection) => connection.destroy())
     .on("error", () => undefined)
@@ -65,7 +65,7 @@ type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "late
 export class MachineTenancy implements Tenancy {
   readonly #options: TenancyOptions;
   readonly #tenants = new Map<string, Tenant>();
-  readonly #ending = new Map<string, Promise<void>>();
+  readonly #cleaningUp = new Map<string, Promise<void>>();
   readonly #retries = new Map<string, NodeJS.Timeout>();
   #device: number | undefined;
   #saved: Promise<void> = Promise.resolve();
@@ -96,19 +96,20 @@ export class MachineTenancy implements Tenancy {
       if (!this.#tenants.has(nodeId))
         this.#tenants.set(nodeId, { nodeId, device: this.#device, taskIds: [] });
     const certain = [...this.#tenants.values()].filter(({ device }) => device === this.#device);
-    if (certain.length > 0) await endRelay(systemDisk, dataDirectory).catch(() => undefined);
-    await this.#endAll(certain);
+    if (certain.length > 0)
+      await stopLeftoverRelay(systemDisk, dataDirectory).catch(() => undefined);
+    await this.#cleanUpAll(certain);
   }
 
   async begin(nodeId: string, signal: AbortSignal): Promise<void> {
-    showRunning(nodeId, signal);
+    announceRunning(nodeId, signal);
     // This node's directory may have been restored, so cancel any pending clean-up of its own id.
     clearTimeout(this.#retries.get(nodeId));
     await forgetAtEarlierPath(this.#options.dataDirectory, nodeId).catch((error: unknown) =>
       this.#warn(error),
     );
     const others = [...this.#tenants.values()].filter((tenant) => tenant.nodeId !== nodeId);
-    const ended = this.#endAll(others);
+    const ended = this.#cleanUpAll(others);
     // A restart must not wait: the swarm would replace its tasks.
     if (!this.#tenants.has(nodeId)) await ended;
     const taskIds = await this.#heldTaskIds();
@@ -133,7 +134,7 @@ export class MachineTenancy implements Tenancy {
   }
 
   async left(): Promise<void> {
-    await this.#endAll([...this.#tenants.values()]);
+    await this.#cleanUpAll([...this.#tenants.values()]);
   }
 
   async close(): Promise<void> {
@@ -143,20 +144,21 @@ export class MachineTenancy implements Tenancy {
   }
 
   /** Cleans up after these nodes. The wait has a timeout, because the Engine may hang. */
-  async #endAll(tenants: readonly Tenant[]): Promise<void> {
-    const ended = Promise.all(tenants.map((tenant) => this.#end(tenant)));
+  async #cleanUpAll(tenants: readonly Tenant[]): Promise<void> {
+    const ended = Promise.all(tenants.map((tenant) => this.#cleanUp(tenant)));
     await Promise.race([ended, sleep(PREDECESSOR_WAIT_MS, undefined, { ref: false })]);
   }
 
-  #end(tenant: Tenant): Promise<void> {
+  #cleanUp(tenant: Tenant): Promise<void> {
     const { nodeId } = tenant;
-    const ending =
-      this.#ending.get(nodeId) ?? this.#tryToEnd(tenant).finally(() => this.#ending.delete(nodeId));
-    this.#ending.set(nodeId, ending);
-    return ending;
+    const cleaningUp =
+      this.#cleaningUp.get(nodeId) ??
+      this.#tryCleanUp(tenant).finally(() => this.#cleaningUp.delete(nodeId));
+    this.#cleaningUp.set(nodeId, cleaningUp);
+    return cleaningUp;
   }
 
-  async #tryToEnd(tenant: Tenant): Promise<void> {
+  async #tryCleanUp(tenant: Tenant): Promise<void> {
     const { nodeId } = tenant;
     const isRetry = this.#retries.has(nodeId);
     clearTimeout(this.#retries.get(nodeId));
@@ -171,7 +173,7 @@ export class MachineTenancy implements Tenancy {
         nodeId,
         error: messageOf(error),
       });
-      const retry = (): void => void this.#end(tenant);
+      const retry = (): void => void this.#cleanUp(tenant);
       if (!this.#isClosed)
         this.#retries.set(nodeId, setTimeout(retry, PREDECESSOR_RETRY_MS).unref());
     }
@@ -224,7 +226,7 @@ async function removeLeftovers(
     endAbandonedProcesses({ nodeId, directory, taskIds }),
     removeAgentMemory({ nodeId, directory: join(dataDirectory, "agent") }),
     socketPath !== undefined && endAbandonedContainers({ nodeId, socketPath }),
-    releaseOverlay(nodeId, () => removeLeftNetworks(logger)).then((isRemoved) => {
+    releaseOverlay(nodeId, () => removeLeftoverNetworks(logger)).then((isRemoved) => {
       if (!isRemoved) throw new Error("its overlay networks are still there");
     }),
   ]);

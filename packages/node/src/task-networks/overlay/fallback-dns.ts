@@ -1,12 +1,12 @@
 import { join } from "node:path";
-import type { NameStandInOptions } from "@waggle/host-network";
+import type { FallbackDnsOptions } from "@waggle/host-network";
 import type { NodeContext } from "../../base/context.ts";
 
 /** The program that answers the DNS queries of tasks while the node is stopped or locked. */
 export function fallbackDnsOptions({
   dataDirectory,
   program,
-}: Pick<NodeContext, "dataDirectory" | "program">): NameStandInOptions {
+}: Pick<NodeContext, "dataDirectory" | "program">): FallbackDnsOptions {
   return { file: join(dataDirectory, "names.json"), command: program.nameStandIn };
 }
 

@@ -107,10 +107,10 @@ const ADVERTISES_NAME = "The node advertises a host name: give --advertise-addr 
 
 /** Opens the node's overlay networks. If this host does not support overlay networks, `drivers` is empty and the log contains the reason. */
 export async function openNodeNetworks(options: NodeNetworksOptions): Promise<NodeNetworks> {
-  const standIn = fallbackDnsOptions(options);
+  const fallbackDns = fallbackDnsOptions(options);
   const keys = await storedKeyOptions(options);
   if (options.usesOverlay === false) {
-    await options.platform.disk.remove(standIn.file).catch(() => undefined);
+    await options.platform.disk.remove(fallbackDns.file).catch(() => undefined);
     if ((await hasMarker(options)) && (await removeOverlayNetworks(options)))
       await setMarker(options, false);
     return withoutOverlay({ reason: "The node runs with --no-overlay.", isExpected: true });
@@ -120,7 +120,7 @@ export async function openNodeNetworks(options: NodeNetworksOptions): Promise<No
     const host = await createCapableHostNetwork(options, {
       ...keys,
       underlayAddress: options.localAddress ?? options.address,
-      standIn,
+      standIn: fallbackDns,
       ...(options.dataPathPort !== undefined && { vxlanPort: options.dataPathPort }),
     });
     await setMarker(options, true);

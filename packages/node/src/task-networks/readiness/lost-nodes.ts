@@ -43,15 +43,15 @@ export class LostNodes {
     this.#restarting.set(nodeId, clock.setTimer(DEFAULT_NODE_RESTART_MS, giveUp));
   }
 
-  setAlone(isAlone: boolean): void {
+  setIsolated(isIsolated: boolean): void {
     const follow = (): void => {
-      if (this.#hasManagers !== isAlone) return;
-      this.#hasManagers = !isAlone;
+      if (this.#hasManagers !== isIsolated) return;
+      this.#hasManagers = !isIsolated;
       this.#options.reachability.allChanged();
     };
     this.#cancelTimer?.();
     // A node that has just started needs a moment to learn of the others. It never learns of the dead ones.
-    if (isAlone) this.#cancelTimer = this.#options.clock.setTimer(GOSSIP_JOINED_MS, follow);
+    if (isIsolated) this.#cancelTimer = this.#options.clock.setTimer(GOSSIP_JOINED_MS, follow);
     else follow();
   }
 

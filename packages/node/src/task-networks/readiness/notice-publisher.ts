@@ -18,7 +18,7 @@ export type OwnTask = Pick<
   readonly status: Pick<Task["status"], "state">;
 };
 
-export interface OwnNoticeOptions {
+export interface NoticePublisherOptions {
   /** This node's tasks, with the status that they have here. */
   readonly tasks: () => readonly OwnTask[];
   /** Whether the task has the state `running`, and is not ending. */
@@ -34,7 +34,7 @@ export interface OwnNoticeOptions {
 
 /** Publishes this node's readiness notice. Notices share gossip bandwidth with failure detection, so, as in RTCP, the interval between changes grows with the number of recent senders. Only a task's exit is published immediately, if no manager can report it. */
 export class NoticePublisher {
-  readonly #options: OwnNoticeOptions;
+  readonly #options: NoticePublisherOptions;
   /** Whether each task runs, as last published. The oldest entry is the first. */
   #published: ReadonlyMap<string, boolean> = new Map();
   #publishedAtMs = -Infinity;
@@ -46,7 +46,7 @@ export class NoticePublisher {
   #checkFromMs = Infinity;
   #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
 
-  constructor(options: OwnNoticeOptions) {
+  constructor(options: NoticePublisherOptions) {
     this.#options = options;
   }
 
@@ -72,7 +72,7 @@ export class NoticePublisher {
   }
 
   /** Call it when another node has changed its notice. */
-  heard(nodeId: string): void {
+  recordSender(nodeId: string): void {
     this.#senders.delete(nodeId);
     this.#senders.set(nodeId, this.#options.clock.awake());
     this.#countSenders();

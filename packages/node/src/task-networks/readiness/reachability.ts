@@ -9,7 +9,7 @@ export interface ReachabilityOptions {
   readonly onHost: (host: string, isLost: boolean) => void;
 }
 
-type Place = Pick<NetworkMember, "nodeId" | "host">;
+type MemberLocation = Pick<NetworkMember, "nodeId" | "host">;
 
 /**
  * Reports which nodes and hosts get no traffic. A host is lost while all nodes with members on it are. The result depends
@@ -18,8 +18,8 @@ type Place = Pick<NetworkMember, "nodeId" | "host">;
 export class Reachability {
   readonly #options: ReachabilityOptions;
   /** By member id. */
-  readonly #places = new Map<string, Place>();
-  readonly #placesOfNode = new Multimap<Place>();
+  readonly #places = new Map<string, MemberLocation>();
+  readonly #placesOfNode = new Multimap<MemberLocation>();
   readonly #nodesOfHost = new Multimap<string>();
   /** The hosts of each node. A node that has moved has two while its updated members arrive. */
   readonly #hostsOfNode = new Multimap<string>();
@@ -32,7 +32,7 @@ export class Reachability {
 
   update({ complete, changed, removed }: NetworkUpdate): void {
     const nodeIds = new Set<string>();
-    const set = (id: string, place: Place | undefined): void => {
+    const set = (id: string, place: MemberLocation | undefined): void => {
       const before = this.#places.get(id);
       if (!complete && before?.nodeId === place?.nodeId && before?.host === place?.host) return;
       for (const each of [before, place]) {

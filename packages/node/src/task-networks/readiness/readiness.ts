@@ -32,7 +32,7 @@ export class Readiness {
   readonly #members: ReadyMembers;
   readonly #lost: LostNodes;
   readonly #reachability: Reachability;
-  readonly #own: NoticePublisher;
+  readonly #publisher: NoticePublisher;
   /** The last notice of each node, unless it is empty. It stays while the node is offline or starts. */
   readonly #notices = new Map<string, ReadinessNotice>();
   /** Whether each task of this node has the state `running`. */
@@ -42,7 +42,7 @@ export class Readiness {
   #agent: OwnAgent | undefined;
   /** Whether the node has restarted, and has found neither a manager nor another node yet. */
   #isSearching: boolean;
-  readonly #ends: (() => void)[] = [];
+  readonly #cleanups: (() => void)[] = [];
 
   constructor(options: ReadinessOptions) {
     const { gossip, clock } = options;
@@ -54,7 +54,7 @@ export class Readiness {
       isLost: (nodeId, wasLost) => this.#lost.isLost(nodeId, wasLost),
     });
     this.#lost = new LostNodes({ gossip, clock, reachability: this.#reachability });
-    this.#own = new NoticePublisher({
+    this.#publisher = new NoticePublisher({
       ...options,
       tasks: () => this.#agent?.tasks() ?? [],
       runs: (taskId) => this.#ownRuns(taskId) === true,
@@ -62,7 +62,7 @@ export class Readiness {
       isAlone: () => this.#isAlone(),
       publish: (meta) => gossip.setMeta(meta),
     });
-    this.#ends.push(gossip.subscribeMembers((event) => this.#nodeChanged(event)));
+    this.#cleanups.push(gossip.subscribeMembers((event) => this.#nodeChanged(event)));
   }
 
   /** Takes an update from the managers. */
@@ -71,17 +71,17 @@ export class Readiness {
     this.#reachability.update(update);
     const isOwn = (id: string): boolean => this.#ownTasks.has(id.replace("member/", ""));
     if (update.complete || update.removed.some(isOwn) || update.changed.some(({ id }) => isOwn(id)))
-      this.#own.changed();
+      this.#publisher.changed();
   }
 
   /** Call it with each event of the agent, also during its start. */
   agentChanged(event: AgentEvent): void {
     if (event.type === "managers:lost" || event.type === "managers:returned") {
-      this.#lost.setAlone(event.type === "managers:lost");
-      this.#own.changed();
+      this.#lost.setIsolated(event.type === "managers:lost");
+      this.#publisher.changed();
     } else if (event.type === "session:opened") {
       this.#isSearching = false;
-      this.#lost.setAlone(false);
+      this.#lost.setIsolated(false);
     } else if (event.type === "task:removed") {
       this.#ownTasks.delete(event.taskId);
       this.#ending.delete(event.taskId);
@@ -103,14 +103,14 @@ export class Readiness {
     this.#agent = agent;
     for (const { id, status } of agent.tasks()) this.#ownTasks.set(id, status.state === "running");
     this.#members.refresh(this.#ownTasks.keys());
-    this.#ends.push(
-      clock.setTimer(isResumed ? TASKS_CHECKED_MS : 0, () => this.#own.start({ isResumed })),
+    this.#cleanups.push(
+      clock.setTimer(isResumed ? TASKS_CHECKED_MS : 0, () => this.#publisher.start({ isResumed })),
     );
   }
 
   stop(): void {
-    for (const end of this.#ends.splice(0)) end();
-    this.#own.stop();
+    for (const end of this.#cleanups.splice(0)) end();
+    this.#publisher.stop();
     this.#lost.stop();
   }
 
@@ -130,15 +130,15 @@ export class Readiness {
   #taskChanged(taskId: string): void {
     if (this.#members.get(taskId) === undefined) return;
     this.#members.refresh([taskId]);
-    this.#own.changed();
+    this.#publisher.changed();
   }
 
   #nodeChanged({ type, member: { name: nodeId, meta } }: MemberEvent): void {
     // The stored networks may list hosts that are dead by now. The agent counts as isolated only later.
-    if (this.#isSearching) this.#lost.setAlone(true);
+    if (this.#isSearching) this.#lost.setIsolated(true);
     this.#isSearching = false;
     if (type === "leave") this.#lost.left(nodeId);
-    if (type === "update") this.#own.heard(nodeId);
+    if (type === "update") this.#publisher.recordSender(nodeId);
     if (type === "failed" || type === "leave") this.#forgetNotices();
     if ((type === "join" || type === "update") && !isStartingNotice(meta)) {
       const notice = decodeNotice(meta);

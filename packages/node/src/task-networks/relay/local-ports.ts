@@ -67,11 +67,11 @@ export class LocalPorts {
   /** By `keyOf`. */
   readonly #links = new Map<string, ServiceLink>();
   /** The number of tasks that use each port. */
-  readonly #users = new Map<number, number>();
+  readonly #referenceCounts = new Map<number, number>();
   readonly #claims: PortClaims;
   readonly #disk: Disk;
-  readonly #chooseInTurn = oneAtATime();
-  readonly #writeInTurn = oneAtATime();
+  readonly #serializeAllocation = oneAtATime();
+  readonly #serializeWrite = oneAtATime();
   #nextWrite: Promise<void> | undefined;
 
   constructor(
@@ -104,7 +104,9 @@ export class LocalPorts {
     targetPorts: readonly number[],
     destinations: readonly Destination[],
   ): Promise<PortReservation> {
-    const chosen = await this.#chooseInTurn(() => this.#choose(taskId, targetPorts, destinations));
+    const chosen = await this.#serializeAllocation(() =>
+      this.#choose(taskId, targetPorts, destinations),
+    );
     await this.#write();
     return chosen;
   }
@@ -141,7 +143,7 @@ export class LocalPorts {
       }
     } catch (error) {
       for (const { localPort } of [...ports, ...links])
-        if (!this.#users.has(localPort)) this.#claims.release(localPort);
+        if (!this.#referenceCounts.has(localPort)) this.#claims.release(localPort);
       throw error;
     }
     const before = this.#ofTask.get(taskId);
@@ -161,17 +163,17 @@ export class LocalPorts {
   #drop(reservation: PortReservation): void {
     this.#count(reservation, -1);
     for (const link of reservation.links)
-      if (!this.#users.has(link.localPort)) this.#links.delete(keyOf(link));
+      if (!this.#referenceCounts.has(link.localPort)) this.#links.delete(keyOf(link));
   }
 
   #count({ ports, links }: PortReservation, change: 1 | -1): void {
     for (const { localPort } of [...ports, ...links]) {
-      const users = (this.#users.get(localPort) ?? 0) + change;
-      if (users > 0) {
-        this.#users.set(localPort, users);
+      const referenceCounts = (this.#referenceCounts.get(localPort) ?? 0) + change;
+      if (referenceCounts > 0) {
+        this.#referenceCounts.set(localPort, referenceCounts);
         this.#claims.keep(localPort);
       } else {
-        this.#users.delete(localPort);
+        this.#referenceCounts.delete(localPort);
         this.#claims.release(localPort);
       }
     }
@@ -179,7 +181,7 @@ export class LocalPorts {
 
   /** Saves the reservations. Those made during a write are batched into the next one. */
   #write(): Promise<void> {
-    this.#nextWrite ??= this.#writeInTurn(() => {
+    this.#nextWrite ??= this.#serializeWrite(() => {
       this.#nextWrite = undefined;
       return this.#disk.replace(this.#file, JSON.stringify(Object.fromEntries(this.#ofTask)));
     });

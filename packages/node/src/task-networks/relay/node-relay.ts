@@ -26,7 +26,7 @@ import { untilRequestsEnd } from "./drain.ts";
 import { type Destination, keyOf, type LocalPorts, type PortReservation } from "./local-ports.ts";
 import { PortConditions, RELAY_IS_FULL } from "./port-conditions.ts";
 import { type LocalTask, RelayState, type RelayStateOptions } from "./relay-state.ts";
-import { type NotReady, runRouteCheck } from "./route-check.ts";
+import { type NotReadyReason, runRouteCheck } from "./route-check.ts";
 import { routeListenerId, routeOfId } from "./sites.ts";
 import { type ServiceLocator, numbersOf, portVariables, serviceVariables } from "./variables.ts";
 
@@ -223,7 +223,7 @@ export class NodeRelay implements TaskRelay {
   }
 
   /** Probes whether a task is ready for its routes. Without this, an update would stop the old task before the new one accepts requests. */
-  async whyNotReady({ id, service }: Task): Promise<NotReady | undefined> {
+  async whyNotReady({ id, service }: Task): Promise<NotReadyReason | undefined> {
     const routed = this.#state?.routedAddressesOf(id) ?? [];
     for (const { port, address } of routed) {
       try {
@@ -330,7 +330,7 @@ export class NodeRelay implements TaskRelay {
     if (error !== undefined)
       this.#options.logger.warn("a change of the relay is not in effect", { error });
     if (listeners === undefined) return;
-    this.#conditions.note(listeners, error);
+    this.#conditions.recordChange(listeners, error);
     this.#report();
   }
 

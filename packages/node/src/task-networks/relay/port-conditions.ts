@@ -22,7 +22,7 @@ export class PortConditions {
   }
 
   /** Records the result of a change. */
-  note({ put = [], remove = [] }: Changes<Listener>, failure: string | undefined): void {
+  recordChange({ put = [], remove = [] }: Changes<Listener>, failure: string | undefined): void {
     for (const id of remove) this.#failures.delete(id);
     for (const { id, port, protocol } of put) {
       if (failure === undefined) this.#failures.delete(id);

@@ -5,7 +5,7 @@ import type { HostNetworkPort } from "../../base/platform.ts";
 import { ROUTE_CHECK_MS, ROUTE_CHECK_REDIRECTS_MAX } from "../limits.ts";
 
 /** Why a task is not ready: a string while it is not listening, or a `failure` if it responded incorrectly. */
-export type NotReady = string | { readonly failure: string };
+export type NotReadyReason = string | { readonly failure: string };
 
 /** Error codes that mean "not listening yet". A Docker Engine accepts connections for such a container, and then closes them. */
 const NOT_LISTENING = ["ECONNREFUSED", "ECONNRESET", "EPIPE"];
@@ -15,14 +15,14 @@ export function runRouteCheck(
   { askTask, clock }: { readonly askTask?: HostNetworkPort["askTask"]; readonly clock: Clock },
   address: Address,
   { url: first, port, isH2c }: RouteCheck,
-): Promise<NotReady | undefined> {
+): Promise<NotReadyReason | undefined> {
   if (askTask === undefined) return Promise.resolve(undefined);
   // Messages show only the path, because the query string may contain a secret.
   const { origin, pathname } = new URL(first);
-  const failing = (result: string): NotReady => ({
+  const failing = (result: string): NotReadyReason => ({
     failure: `failing the check of its route: GET ${pathname} ${result}`,
   });
-  const follow = async (signal: AbortSignal): Promise<NotReady | undefined> => {
+  const follow = async (signal: AbortSignal): Promise<NotReadyReason | undefined> => {
     for (let url = first, redirects = 0; ; redirects++) {
       const { status, location, excerpt = "" } = await askTask(address, { url, isH2c, signal });
       if (status >= 200 && status < 300) return undefined;

@@ -92,7 +92,7 @@ function supplyCredentials(relay: Relay, identity: IdentityStore, logger: Logger
 }
 
 /** Stops a relay that an earlier process started, by deleting its folder. */
-export async function endRelay(disk: Disk, dataDirectory: string): Promise<void> {
+export async function stopLeftoverRelay(disk: Disk, dataDirectory: string): Promise<void> {
   for (const name of ["relay", PORTS_FILE]) await disk.remove(join(dataDirectory, name));
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import {
   ArtifactReplicator,
-  type KeeperOptions,
+  type ArtifactReplicatorOptions,
 } from "../../../src/manager/artifacts/replicator.ts";
 import { VirtualTime } from "../../../src/testing/time.ts";
 
@@ -15,7 +15,7 @@ test("copies that keep timing out are reported, and do not stop the deletion of 
   };
   let reported: unknown;
   let tidied = 0;
-  const keeper = new ArtifactReplicator({
+  const replicator = new ArtifactReplicator({
     store: { view: () => view, subscribe: () => () => undefined },
     files: {
       has: () => Promise.resolve(false),
@@ -31,9 +31,9 @@ test("copies that keep timing out are reported, and do not stop the deletion of 
     clock: { awake: () => time.nowMs, setTimer: time.setTimer.bind(time) },
     logger: { warn: () => undefined },
     signal: new AbortController().signal,
-  } as unknown as KeeperOptions);
+  } as unknown as ArtifactReplicatorOptions);
   await time.advance(200_000);
   const message = "It cannot copy an image or bundle, and tries again: no answer";
   expect([reported, tidied]).toEqual([[{ kind: "store", message }], 1]);
-  await time.settle(keeper.stop());
+  await time.settle(replicator.stop());
 });

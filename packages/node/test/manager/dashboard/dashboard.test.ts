@@ -15,7 +15,7 @@ import { type Dashboard, openDashboard } from "../../../src/manager/dashboard/da
 import {
   BROWSER_CONNECTIONS_MAX,
   LIVE_STREAMS_MAX,
-  ROWS_PER_TURN,
+  ROWS_PER_BATCH,
 } from "../../../src/manager/dashboard/limits.ts";
 import type { DashboardOptions } from "../../../src/manager/dashboard/options.ts";
 import { createLocalStore, nodeDraft, nodeId } from "../../support/local-store.ts";
@@ -241,12 +241,12 @@ describe("access", () => {
 describe("the live stream", () => {
   test("sends a large state in parts, and then only what changed", async () => {
     const { send, store } = await serve();
-    const total = 2 * ROWS_PER_TURN + 1;
+    const total = 2 * ROWS_PER_BATCH + 1;
     for (let number = 1; number <= total; number++)
       await store.update((tx) => tx.create(nodeDraft(number, undefined)));
     const until = readMessages(await send("GET /live"));
     const parts = (await until("complete")).filter((message) => message.type === "rows");
-    expect(parts.map(({ nodes }) => nodes.length)).toEqual([ROWS_PER_TURN, ROWS_PER_TURN, 1]);
+    expect(parts.map(({ nodes }) => nodes.length)).toEqual([ROWS_PER_BATCH, ROWS_PER_BATCH, 1]);
     expect(new Set(parts.flatMap(({ nodes }) => nodes.map(({ id }) => id))).size).toBe(total);
 
     await store.update((tx) => {

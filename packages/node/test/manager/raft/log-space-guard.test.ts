@@ -3,14 +3,14 @@ import { createLogSpaceGuard } from "../../../src/manager/raft/log-space-guard.t
 
 test("changes are refused while the disk has no room for the log, with the missing space", async () => {
   let free = 3e6;
-  const room = createLogSpaceGuard({ freeBytes: () => Promise.resolve(free) }, "/data/raft");
-  await room.check();
-  room.reportFull();
+  const guard = createLogSpaceGuard({ freeBytes: () => Promise.resolve(free) }, "/data/raft");
+  await guard.check();
+  guard.reportFull();
   const refusal = /\/data\/raft needs 4 MB and has 3 MB\. Nothing was changed\./;
-  await expect(room.check()).rejects.toThrow(refusal);
+  await expect(guard.check()).rejects.toThrow(refusal);
   free = 20e6;
-  await room.check();
+  await guard.check();
   free = 0;
   // The log reports again when it runs out of disk space again.
-  await room.check();
+  await guard.check();
 });

@@ -54,14 +54,14 @@ test("a connection stays when its user gets a right, and is closed when that is 
 test("a removed user is closed and refused", async () => {
   await store.update((tx) => tx.delete("user", credential.userId));
   expect(close).toHaveBeenCalledOnce();
-  await expect(sessions.callerOf(credential)).rejects.toMatchObject({ status: 401 });
+  await expect(sessions.resolveCaller(credential)).rejects.toMatchObject({ status: 401 });
 });
 
 test("a manager without a quorum serves no user", async () => {
   await vi.advanceTimersByTimeAsync(3 * CONFIRM_INTERVAL_MS);
   expect(close).not.toHaveBeenCalled();
   hasQuorum = false;
-  await expect(sessions.callerOf(credential)).rejects.toMatchObject({ status: 503 });
+  await expect(sessions.resolveCaller(credential)).rejects.toMatchObject({ status: 503 });
   await vi.advanceTimersByTimeAsync(CONFIRM_INTERVAL_MS);
   expect(close).toHaveBeenCalledOnce();
 });

@@ -10,7 +10,7 @@ async function setup(methods: Record<string, (params: unknown) => Promise<unknow
   const { near, far } = await createMemoryPair();
   const served = serveRpc(far, (method, params) => methods[method]!(params));
   const read = frameReader(near);
-  const ask = async (
+  const sendCall = async (
     id: number,
     method: string,
     params: unknown = null,
@@ -20,54 +20,64 @@ async function setup(methods: Record<string, (params: unknown) => Promise<unknow
     return frame === undefined ? undefined : decodeRpcResponse(frame);
   };
   const next = async (): Promise<RpcResponse> => decodeRpcResponse((await read())!);
-  return { near, served, ask, next };
+  return { near, served, ask: sendCall, next };
 }
 
 describe("serveRpc", () => {
   it("answers with the result of the handler, or null", async () => {
-    const { near, ask, served } = await setup({
+    const {
+      near,
+      ask: sendCall,
+      served,
+    } = await setup({
       double: (params) => Promise.resolve(Number(params) * 2),
       quiet: () => Promise.resolve(undefined),
     });
-    expect(await ask(1, "double", 21)).toEqual({ id: 1, result: 42 });
-    expect(await ask(2, "quiet")).toEqual({ id: 2, result: null });
+    expect(await sendCall(1, "double", 21)).toEqual({ id: 1, result: 42 });
+    expect(await sendCall(2, "quiet")).toEqual({ id: 2, result: null });
     await near.close();
     await served;
   });
 
   it("sends the name, code and text of a handler's error", async () => {
-    const { near, ask } = await setup({
+    const { near, ask: sendCall } = await setup({
       refuse: () => Promise.reject(new NodeError("not-member", "not here")),
       bug: () => Promise.reject(new TypeError("oops")),
       system: () => Promise.reject(Object.assign(new Error("gone"), { code: 7 })),
     });
-    expect(await ask(1, "refuse")).toEqual({
+    expect(await sendCall(1, "refuse")).toEqual({
       id: 1,
       error: { name: "NodeError", code: "not-member", message: "not here" },
     });
-    expect(await ask(2, "bug")).toMatchObject({ error: { name: "TypeError", code: "internal" } });
-    expect(await ask(3, "system")).toMatchObject({ error: { code: "internal" } });
+    expect(await sendCall(2, "bug")).toMatchObject({
+      error: { name: "TypeError", code: "internal" },
+    });
+    expect(await sendCall(3, "system")).toMatchObject({ error: { code: "internal" } });
     await near.close();
   });
 
   it("sends the error of a handler that throws before it returns a promise", async () => {
-    const { near, ask } = await setup({
+    const { near, ask: sendCall } = await setup({
       hasty: () => {
         throw new NodeError("invalid-argument", "no");
       },
     });
-    expect(await ask(1, "hasty")).toMatchObject({ error: { code: "invalid-argument" } });
+    expect(await sendCall(1, "hasty")).toMatchObject({ error: { code: "invalid-argument" } });
     await near.close();
   });
 
   it("answers calls when they are complete, in any order", async () => {
     const first = withResolvers<string>();
-    const { near, ask, next } = await setup({
+    const {
+      near,
+      ask: sendCall,
+      next,
+    } = await setup({
       slow: () => first.promise,
       fast: () => Promise.resolve("fast"),
     });
     await near.send(encodeRpc({ id: 1, method: "slow", params: null }));
-    expect(await ask(2, "fast")).toEqual({ id: 2, result: "fast" });
+    expect(await sendCall(2, "fast")).toEqual({ id: 2, result: "fast" });
     first.resolve("slow");
     expect(await next()).toEqual({ id: 1, result: "slow" });
     await near.close();
@@ -75,24 +85,27 @@ describe("serveRpc", () => {
 
   it("refuses calls above the limit, and accepts new ones later", async () => {
     const open = withResolvers<null>();
-    const { near, ask, next } = await setup({ wait: () => open.promise });
+    const { near, ask: sendCall, next } = await setup({ wait: () => open.promise });
     for (let id = 1; id <= RPC_CALLS_IN_FLIGHT_MAX; id += 1) {
       await near.send(encodeRpc({ id, method: "wait", params: null }));
     }
-    expect(await ask(9_999, "wait")).toMatchObject({ id: 9_999, error: { code: "unavailable" } });
+    expect(await sendCall(9_999, "wait")).toMatchObject({
+      id: 9_999,
+      error: { code: "unavailable" },
+    });
     open.resolve(null);
     for (let id = 1; id <= RPC_CALLS_IN_FLIGHT_MAX; id += 1) expect((await next()).id).toBe(id);
-    expect(await ask(10_000, "wait")).toEqual({ id: 10_000, result: null });
+    expect(await sendCall(10_000, "wait")).toEqual({ id: 10_000, result: null });
     await near.close();
   });
 
   it("reports that an answer was too large, and keeps the connection", async () => {
-    const { near, ask } = await setup({
+    const { near, ask: sendCall } = await setup({
       huge: () => Promise.resolve("x".repeat(RPC_MESSAGE_BYTES_MAX)),
       small: () => Promise.resolve("x"),
     });
-    expect(await ask(1, "huge")).toMatchObject({ id: 1, error: { code: "invalid-argument" } });
-    expect(await ask(2, "small")).toEqual({ id: 2, result: "x" });
+    expect(await sendCall(1, "huge")).toMatchObject({ id: 1, error: { code: "invalid-argument" } });
+    expect(await sendCall(2, "small")).toEqual({ id: 2, result: "x" });
     await near.close();
   });
 

@@ -36,7 +36,7 @@ async function connect(store: StreamHandlers<typeof calls>["store"]) {
     server: { id: "far-id", hostname: "far" },
   });
   const send = (upload: AsyncIterable<Uint8Array> = Readable.from([])) =>
-    client.ask({ type: "store", name: "db" }, { upload });
+    client.call({ type: "store", name: "db" }, { upload });
   return { server, send };
 }
 

@@ -97,13 +97,13 @@ describe("keys of a node", () => {
   it("only a manager gets a provisional certificate, and only for its present key", async () => {
     const swarm = await LocalSwarm.start();
     const [manager, worker] = [await swarm.join("manager"), await swarm.join()];
-    const ask = async (holder: Holder, key?: string) =>
+    const requestAs = async (holder: Holder, key?: string) =>
       (await swarm.manager.certificates.refresh(holder, createCertificateRequest(key).request))
         .certificate;
-    expect(await ask(worker, worker.credentials.key)).toBeUndefined();
-    expect(await ask(manager)).toBeUndefined();
+    expect(await requestAs(worker, worker.credentials.key)).toBeUndefined();
+    expect(await requestAs(manager)).toBeUndefined();
     const { notAfterMs, keyHash } = readCertificate(
-      (await ask(manager, manager.credentials.key))!.chain,
+      (await requestAs(manager, manager.credentials.key))!.chain,
     );
     expect(keyHash).toBe(manager.keyHash);
     expect(notAfterMs).toBeLessThanOrEqual(Date.now() + HOUR_MS);
@@ -194,7 +194,7 @@ describe("secrets of the swarm", () => {
 describe("root rotation", () => {
   it("a second rotation replaces the first, with a bridge from the present root; a node can join meanwhile", async () => {
     const swarm = await LocalSwarm.start();
-    const present = swarm.cluster.authority!.root.certificate;
+    const currentRoot = swarm.cluster.authority!.root.certificate;
     const holder = await swarm.join();
     await swarm.report(holder.nodeId, holder.credentials);
     await swarm.update({ forceRotate: 1 });
@@ -202,15 +202,15 @@ describe("root rotation", () => {
     const own = createAuthority();
     await swarm.update({}, { root: { own, isCompromised: false } });
     await swarm.report(holder.nodeId, first.credentials);
-    expect(swarm.cluster.authority?.root.certificate).toBe(present);
+    expect(swarm.cluster.authority?.root.certificate).toBe(currentRoot);
 
     const { chain } = (await swarm.join()).credentials;
-    for (const root of [present, own.certificate])
+    for (const root of [currentRoot, own.certificate])
       expect(verifyPeer(chain, { authorities: [root] })).toHaveProperty("nodeId");
     await swarm.report(holder.nodeId, (await swarm.issue(first)).credentials);
     expect(swarm.cluster.authority).toMatchObject({
       root: { certificate: own.certificate },
-      retired: [{ certificate: present }],
+      retired: [{ certificate: currentRoot }],
     });
   });
 

@@ -29,7 +29,7 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
   const logger = createSilentLogger();
   const identity = new IdentityStore(worker, () => Promise.resolve(), logger, systemClock);
   const stopped = new AbortController();
-  const keeper = new CertificateRenewer({
+  const renewer = new CertificateRenewer({
     platform: systemPlatform,
     ticks: systemClock,
     identity,
@@ -52,14 +52,14 @@ function keep(onRequest: (identity: IdentityStore, keyHash: string) => number) {
     logger,
     signal: stopped.signal,
   });
-  const running = keeper.run();
+  const running = renewer.run();
   onTestFinished(() => {
     stopped.abort();
     return running;
   });
   return {
     identity,
-    keeper,
+    keeper: renewer,
     renewed: () => expect.poll(() => identity.stored.credentials, WAIT).not.toBe(due),
   };
 }
@@ -86,9 +86,9 @@ it("a late answer does not undo what the session has brought meanwhile", async (
 
 it("a leader whose clock is behind does not replace a valid certificate with an expired one", async () => {
   let behindMs = 365 * DAY_MS;
-  const { identity, keeper, renewed } = keep(() => Date.now() - behindMs);
+  const { identity, keeper: renewer, renewed } = keep(() => Date.now() - behindMs);
   await expect
-    .poll(() => keeper.problem, WAIT)
+    .poll(() => renewer.problem, WAIT)
     .toContain("the clocks of this machine and of the leader differ");
   expect(identity.current.credentials).toBe(due);
   behindMs = 0;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import {
-  openForwarding,
-  openPort,
-  openTunnels,
-  openTunnelsWithIptables,
+  forwardingFix,
+  portFix,
+  tunnelFix,
+  iptablesTunnelFix,
 } from "../../../src/protocols/doctor/fixes.ts";
 import { chainSchema, type Firewall } from "../../../src/protocols/doctor/messages.ts";
 
@@ -18,7 +18,7 @@ it.each<[Firewall, string]>([
     "allow UDP port 4789 in the firewalls between the nodes, such as a security group",
   ],
 ])("opens a port with the program that owns the rules: %j", (firewall, fix) => {
-  expect(openPort({ name: "a", firewall }, "udp", 4789)).toBe(fix);
+  expect(portFix({ name: "a", firewall }, "udp", 4789)).toBe(fix);
 });
 
 it("does not blame Docker's FORWARD chain if another one drops packets", () => {
@@ -26,7 +26,7 @@ it("does not blame Docker's FORWARD chain if another one drops packets", () => {
     { family: "ip", table: "filter", name: "FORWARD", hook: "forward" },
     { family: "inet", table: "wall", name: "through", hook: "forward" },
   ] as const;
-  expect(openForwarding({ name: "a", firewall: { chains: [...chains] } })).toMatch(
+  expect(forwardingFix({ name: "a", firewall: { chains: [...chains] } })).toMatch(
     /^on a: nft 'insert rule inet wall through [^&]*$/,
   );
 });
@@ -38,7 +38,7 @@ it("refuses a name from another node that would change a printed command", () =>
 
 it("opens a port of ufw only for the node that needs it", () => {
   const node = { name: "a", firewall: { manager: "ufw" as const, chains: [] } };
-  expect(openPort(node, "tcp", 2377, "10.0.0.2")).toBe(
+  expect(portFix(node, "tcp", 2377, "10.0.0.2")).toBe(
     "on a: ufw allow from 10.0.0.2 to any port 2377 proto tcp",
   );
 });
@@ -53,7 +53,7 @@ it.each([
   ["ip", "10.0.0.2"],
   ["ip6", "fd00::2"],
 ])("opens a port of %stables and nftables only for the node that needs it", (ip, source) => {
-  expect(openPort({ name: "a", firewall: { chains: INPUT_CHAINS } }, "udp", 4789, source)).toBe(
+  expect(portFix({ name: "a", firewall: { chains: INPUT_CHAINS } }, "udp", 4789, source)).toBe(
     `on a: ${ip}tables -I INPUT -s ${source} -p udp --dport 4789 -j ACCEPT` +
       ` && nft 'insert rule inet wall in ${ip} saddr ${source} udp dport 4789 accept'`,
   );
@@ -61,15 +61,15 @@ it.each([
 
 it("opens the port of encrypted networks only on their devices", () => {
   const plain = "on a: ip6tables -I INPUT -i wgle-+ -p udp --dport 4789 -j ACCEPT";
-  expect(openTunnels({ name: "a", firewall: { chains: [] } }, 4789)).toBeUndefined();
-  expect(openTunnelsWithIptables({ name: "a", firewall: undefined }, 4789)).toBe(plain);
-  expect(openTunnels({ name: "a", firewall: { chains: INPUT_CHAINS } }, 4789)).toBe(
+  expect(tunnelFix({ name: "a", firewall: { chains: [] } }, 4789)).toBeUndefined();
+  expect(iptablesTunnelFix({ name: "a", firewall: undefined }, 4789)).toBe(plain);
+  expect(tunnelFix({ name: "a", firewall: { chains: INPUT_CHAINS } }, 4789)).toBe(
     `${plain} && nft 'insert rule inet wall in iifname "wgle-*" udp dport 4789 accept'`,
   );
 });
 
 it("does not rely on iptables for a node that cannot be asked for its firewall", () => {
-  expect(openPort({ name: "a", firewall: undefined }, "tcp", 2377)).toMatch(
+  expect(portFix({ name: "a", firewall: undefined }, "tcp", 2377)).toMatch(
     /firewalld.*machine add USER@HOST --open-ports.*on a: iptables/,
   );
 });

@@ -1,7 +1,7 @@
 import type { LogLine } from "@waggle/swarm-state";
 import type { Connection } from "@waggle/transport";
 import { afterEach, describe, expect, it } from "vitest";
-import { readTaskLogs, unlessAbsent } from "../../../src/protocols/logs/client.ts";
+import { readTaskLogs, ignoreAbsentTask } from "../../../src/protocols/logs/client.ts";
 import {
   decodeLogRequest,
   encodeLogBacklog,
@@ -164,6 +164,6 @@ describe("readTaskLogs", () => {
 it("a refusal is no failure if the node may not have the task", async () => {
   const refusal = Object.assign(new Error("this node has no task"), { code: "unavailable" });
   const log = { [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(refusal) }) };
-  expect(await unlessAbsent(log, () => true).next()).toMatchObject({ done: true });
-  await expect(unlessAbsent(log, () => false).next()).rejects.toBe(refusal);
+  expect(await ignoreAbsentTask(log, () => true).next()).toMatchObject({ done: true });
+  await expect(ignoreAbsentTask(log, () => false).next()).rejects.toBe(refusal);
 });

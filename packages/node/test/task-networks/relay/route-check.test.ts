@@ -4,7 +4,7 @@ import { createServer as createH2cServer } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import type { Clock } from "../../../src/base/clock.ts";
-import { askTask } from "../../../src/system/http-probe.ts";
+import { httpProbe } from "../../../src/system/http-probe.ts";
 import { systemClock } from "../../../src/system/clock.ts";
 import { runRouteCheck } from "../../../src/task-networks/relay/route-check.ts";
 
@@ -12,7 +12,7 @@ async function check(server: Server, isH2c = false, clock = systemClock) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const address = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
-  return runRouteCheck({ askTask, clock }, address, {
+  return runRouteCheck({ askTask: httpProbe, clock }, address, {
     url: "https://shop.test/up?key=1",
     port: 80,
     isH2c,

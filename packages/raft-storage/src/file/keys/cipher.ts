@@ -7,7 +7,7 @@ import {
 } from "node:crypto";
 
 /** Bytes that encryption adds to a piece. */
-export const SEAL_BYTES = 16;
+export const AUTH_TAG_BYTES = 16;
 /** Bytes of the random salt for deriving a file's key. */
 export const KEY_SALT_BYTES = 16;
 
@@ -35,13 +35,13 @@ export class FileCipher {
   }
 
   /**
-   * Encrypts a piece; the result is {@link SEAL_BYTES} longer. `bound` is authenticated data, which must be the same
+   * Encrypts a piece; the result is {@link AUTH_TAG_BYTES} longer. `additionalData` is authenticated data, which must be the same
    * for {@link open}.
    */
-  seal(piece: CipherChunkId, bound: Uint8Array, plain: Uint8Array): Uint8Array {
+  seal(piece: CipherChunkId, additionalData: Uint8Array, plain: Uint8Array): Uint8Array {
     const cipher = createCipheriv("aes-256-gcm", this.#key, nonceOf(piece));
-    cipher.setAAD(bound);
-    const sealed = new Uint8Array(plain.byteLength + SEAL_BYTES);
+    cipher.setAAD(additionalData);
+    const sealed = new Uint8Array(plain.byteLength + AUTH_TAG_BYTES);
     sealed.set(cipher.update(plain));
     cipher.final();
     sealed.set(cipher.getAuthTag(), plain.byteLength);
@@ -49,14 +49,18 @@ export class FileCipher {
   }
 
   /** Decrypts a piece. Returns undefined if it was modified. */
-  open(piece: CipherChunkId, bound: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
-    if (sealed.byteLength < SEAL_BYTES) return undefined;
+  open(
+    piece: CipherChunkId,
+    additionalData: Uint8Array,
+    sealed: Uint8Array,
+  ): Uint8Array | undefined {
+    if (sealed.byteLength < AUTH_TAG_BYTES) return undefined;
     const decipher = createDecipheriv("aes-256-gcm", this.#key, nonceOf(piece), {
-      authTagLength: SEAL_BYTES,
+      authTagLength: AUTH_TAG_BYTES,
     });
-    decipher.setAAD(bound);
-    decipher.setAuthTag(sealed.subarray(-SEAL_BYTES));
-    const plain = decipher.update(sealed.subarray(0, -SEAL_BYTES));
+    decipher.setAAD(additionalData);
+    decipher.setAuthTag(sealed.subarray(-AUTH_TAG_BYTES));
+    const plain = decipher.update(sealed.subarray(0, -AUTH_TAG_BYTES));
     try {
       decipher.final();
     } catch {

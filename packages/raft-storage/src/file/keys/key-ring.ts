@@ -25,11 +25,11 @@ export interface KeyLocation {
 
 /** The data keys of a store. */
 export class KeyRing {
-  readonly #place: KeyLocation;
+  readonly #location: KeyLocation;
   #keys: ReadonlyMap<number, Uint8Array>;
 
-  private constructor(place: KeyLocation, keys: ReadonlyMap<number, Uint8Array>) {
-    this.#place = place;
+  private constructor(location: KeyLocation, keys: ReadonlyMap<number, Uint8Array>) {
+    this.#location = location;
     this.#keys = keys;
   }
 
@@ -37,10 +37,10 @@ export class KeyRing {
    * Reads and unwraps the keys without changing anything. Empty if there are none yet. @throws RaftStoreError
    * `corrupt`, `wrong-key`.
    */
-  static async load(place: KeyLocation): Promise<KeyRing> {
-    const { vfs, directory, provider } = place;
+  static async load(location: KeyLocation): Promise<KeyRing> {
+    const { vfs, directory, provider } = location;
     const keys = new Map<number, Uint8Array>();
-    if (!(await vfs.list(directory)).includes(KEYS_NAME)) return new KeyRing(place, keys);
+    if (!(await vfs.list(directory)).includes(KEYS_NAME)) return new KeyRing(location, keys);
     const file = join(directory, KEYS_NAME);
     const bytes = await withFile(vfs.open(file, "read"), async (opened) =>
       readFully(opened, 0, Math.min(await opened.size(), KEYS_FILE_BYTES_MAX + 1)),
@@ -48,7 +48,7 @@ export class KeyRing {
     const stored = decodeKeys(bytes);
     if (typeof stored === "string") throw corrupt(file, 0, stored);
     for (const { id, wrapped } of stored) keys.set(id, await unwrapKey(provider, wrapped, file));
-    return new KeyRing(place, keys);
+    return new KeyRing(location, keys);
   }
 
   get isEmpty(): boolean {
@@ -89,7 +89,7 @@ export class KeyRing {
   }
 
   async #replace(keys: ReadonlyMap<number, Uint8Array>): Promise<void> {
-    const { vfs, directory, provider } = this.#place;
+    const { vfs, directory, provider } = this.#location;
     if (keys.size > KEYS_MAX) throw new RaftStoreError("too-large", `${keys.size} data keys`);
     const stored: StoredKey[] = [];
     for (const [id, key] of keys) {

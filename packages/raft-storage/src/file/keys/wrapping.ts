@@ -47,7 +47,7 @@ function copyOf(bytes: unknown): Uint8Array {
 async function callProvider<T>(
   method: keyof KeyProvider,
   file: string,
-  ask: () => Promise<T>,
+  call: () => Promise<T>,
 ): Promise<T> {
   const name = `the key provider's ${method}`;
   const timer = setTimeout(() => {
@@ -56,7 +56,7 @@ async function callProvider<T>(
     );
   }, KEY_PROVIDER_SLOW_MS);
   try {
-    return await ask();
+    return await call();
   } catch (cause) {
     throw wrongKey(
       file,

@@ -1,4 +1,4 @@
-import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { FileKey } from "../keys/key-ring.ts";
 import { crc32 } from "../crc32.ts";
 import { crc32OfU32 } from "../../internal/crc32.ts";
@@ -120,7 +120,7 @@ export interface RecordLocation {
  */
 export function sealRecord(record: Uint8Array, plainBytes: number, place: RecordLocation): void {
   const { seal, offset, durable } = place;
-  const bodyBytes = plainBytes + (seal === undefined ? 0 : SEAL_BYTES);
+  const bodyBytes = plainBytes + (seal === undefined ? 0 : AUTH_TAG_BYTES);
   writeU32(record, 0, bodyBytes);
   writeU32(record, 8, RECORD_ITEMS);
   writeU32(record, 12, seal?.piece ?? 0);

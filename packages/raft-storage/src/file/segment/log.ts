@@ -15,7 +15,7 @@ export interface SegmentLogDependencies {
   readonly vfs: Vfs;
   readonly directory: string;
   readonly keys: KeyRing | undefined;
-  readonly supply: SegmentPreallocator;
+  readonly preallocator: SegmentPreallocator;
   readonly segments: readonly SegmentSummary[];
   readonly writer: SegmentWriter;
 }
@@ -33,14 +33,14 @@ export interface Commit {
 
 /** The list of segments. Data is appended to the last one; whole segments are deleted from the front. */
 export class SegmentLog {
-  readonly #parts: SegmentLogDependencies;
+  readonly #deps: SegmentLogDependencies;
   #segments: SegmentSummary[];
   #writer: SegmentWriter;
 
-  constructor(parts: SegmentLogDependencies) {
-    this.#parts = parts;
-    this.#segments = [...parts.segments];
-    this.#writer = parts.writer;
+  constructor(deps: SegmentLogDependencies) {
+    this.#deps = deps;
+    this.#segments = [...deps.segments];
+    this.#writer = deps.writer;
   }
 
   /** The segments, oldest first. */
@@ -85,13 +85,13 @@ export class SegmentLog {
 
   /** Deletes segments without entries above `through`, except the current one. */
   async dropThrough(through: LogIndex): Promise<void> {
-    const living = this.#segments.findIndex(({ indexMax }) => indexMax > through);
-    await this.#drop(living === -1 ? this.#segments.length - 1 : living);
+    const firstNeeded = this.#segments.findIndex(({ indexMax }) => indexMax > through);
+    await this.#drop(firstNeeded === -1 ? this.#segments.length - 1 : firstNeeded);
   }
 
   async close(): Promise<void> {
     await this.#writer.close().catch(() => undefined);
-    await this.#parts.supply.close();
+    await this.#deps.preallocator.close();
   }
 
   async #commitToNext(commit: Commit): Promise<void> {
@@ -103,7 +103,7 @@ export class SegmentLog {
   #appended(indexMax: number): void {
     const summary = this.#segments.at(-1);
     if (summary) summary.indexMax = Math.max(summary.indexMax, indexMax);
-    this.#parts.supply.prepare(this.#writer.end);
+    this.#deps.preallocator.prepare(this.#writer.end);
   }
 
   // Rolls over to a new segment. If the disk is full, nothing changes. Any later error is fatal.
@@ -113,20 +113,20 @@ export class SegmentLog {
     readonly nextBodyBytes: number;
     readonly trims?: boolean;
   }): Promise<void> {
-    const { vfs, directory, supply } = this.#parts;
+    const { vfs, directory, preallocator } = this.#deps;
     // The next segment states where this one ends, so everything in this one must be durable first.
     await this.#writer.sync();
     const place = { sequence: this.#writer.sequence + 1, previousEnd: this.#writer.end };
-    const made = await createSegment(this.#parts, supply, { ...plan, ...place });
+    const created = await createSegment(this.#deps, preallocator, { ...plan, ...place });
     try {
-      const name = await publishSegment(vfs, directory, made);
-      const writer = await this.#writer.next(made.file, made.end);
-      this.#segments.push({ name, indexMax: 0, keyId: made.end.header.key?.id });
+      const name = await publishSegment(vfs, directory, created);
+      const writer = await this.#writer.next(created.file, created.end);
+      this.#segments.push({ name, indexMax: 0, keyId: created.end.header.key?.id });
       if (plan.trims === true) await this.#writer.trim();
       await this.#writer.close();
       this.#writer = writer;
     } catch (cause) {
-      await made.file.close().catch(() => undefined);
+      await created.file.close().catch(() => undefined);
       throw new RaftStoreError(
         "failed",
         `could not make the next segment durable: ${reasonOf(cause)}`,
@@ -136,7 +136,7 @@ export class SegmentLog {
   }
 
   async #drop(count: number): Promise<void> {
-    const { vfs, directory } = this.#parts;
+    const { vfs, directory } = this.#deps;
     for (const { name } of this.#segments.slice(0, Math.min(count, this.#segments.length - 1))) {
       await vfs.remove(join(directory, name));
       await vfs.syncDirectory(directory);

@@ -22,7 +22,7 @@ export interface PreallocatorOptions {
 /** Preallocates the next segment file, so that appends do not wait for it and a full disk is detected while the current segment still has space. */
 export class SegmentPreallocator {
   readonly #options: PreallocatorOptions;
-  #ahead: Promise<PreallocatedFile | undefined> | undefined;
+  #nextFile: Promise<PreallocatedFile | undefined> | undefined;
   #triedAt = -Infinity;
 
   constructor(options: PreallocatorOptions) {
@@ -33,35 +33,35 @@ export class SegmentPreallocator {
    * Called when the current segment is written up to `end`. Starts to prepare the next file in the background once the segment is half full.
    */
   prepare(end: number): void {
-    const { segmentBytes, onAllocationFailed: onShort } = this.#options;
-    if (this.#ahead !== undefined || end < segmentBytes / 2) return;
+    const { segmentBytes, onAllocationFailed } = this.#options;
+    if (this.#nextFile !== undefined || end < segmentBytes / 2) return;
     if (end < this.#triedAt + segmentBytes / PREPARE_RETRY_SHARE) return;
     this.#triedAt = end;
-    this.#ahead = this.#make(blockEnd(segmentBytes)).catch((cause: unknown) => {
-      this.#ahead = undefined;
-      onShort(cause);
+    this.#nextFile = this.#allocate(blockEnd(segmentBytes)).catch((cause: unknown) => {
+      this.#nextFile = undefined;
+      onAllocationFailed(cause);
       return undefined;
     });
   }
 
   /** Returns a file of at least this size: the prepared one, or a new one. Throws file system errors. */
   async take(bytes: number): Promise<PreallocatedFile> {
-    const spare = await this.#ahead;
-    this.#ahead = undefined;
+    const spare = await this.#nextFile;
+    this.#nextFile = undefined;
     this.#triedAt = -Infinity;
     const fileBytes = blockEnd(Math.max(bytes, this.#options.segmentBytes));
-    if (spare === undefined) return this.#make(fileBytes);
+    if (spare === undefined) return this.#allocate(fileBytes);
     if (spare.fileBytes < fileBytes) await this.#fill(spare.file, spare.fileBytes, fileBytes);
     return { file: spare.file, fileBytes: Math.max(spare.fileBytes, fileBytes) };
   }
 
   async close(): Promise<void> {
-    const spare = await this.#ahead;
-    this.#ahead = undefined;
+    const spare = await this.#nextFile;
+    this.#nextFile = undefined;
     if (spare !== undefined) await this.#discard(spare.file);
   }
 
-  async #make(fileBytes: number): Promise<PreallocatedFile> {
+  async #allocate(fileBytes: number): Promise<PreallocatedFile> {
     const { vfs, directory } = this.#options;
     const path = join(directory, temporaryName("log", randomUUID()));
     const file = await vfs.open(path, "create");

@@ -30,7 +30,7 @@ export interface UnpublishedSegment {
 /** Writes header and first record into a prepared file. Deletes the file on failure. */
 export async function createSegment(
   { vfs, keys }: { readonly vfs: Vfs; readonly keys: KeyRing | undefined },
-  supply: SegmentPreallocator,
+  preallocator: SegmentPreallocator,
   plan: SegmentPlan,
 ): Promise<UnpublishedSegment> {
   const { sequence, reset, previousEnd, start } = plan;
@@ -45,7 +45,7 @@ export async function createSegment(
   const offset = SEGMENT_HEADER_BYTES + storedBytes(start.byteLength, cipher);
   const nextBytes = storedBytes(plan.nextBodyBytes, cipher);
   const markBytes = storedBytes(MARK_BODY.byteLength, cipher);
-  const { file, fileBytes } = await supply.take(offset + nextBytes + markBytes);
+  const { file, fileBytes } = await preallocator.take(offset + nextBytes + markBytes);
   const front = new Uint8Array(offset);
   front.set(encodeSegmentHeader(header));
   const seal = cipher === undefined ? undefined : { cipher, piece: FIRST_PIECE };

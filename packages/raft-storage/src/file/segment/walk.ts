@@ -31,13 +31,13 @@ async function* readAhead(
   // external memory, and the heap grows with each entry. The memory is used only when a buffer is filled.
   const waiting = segments.map((segment) => ({
     segment,
-    room: new Uint8Array(segment.fileBytes),
+    readBuffer: new Uint8Array(segment.fileBytes),
   }));
   const reading: Promise<ReadSegment>[] = [];
   try {
     while (waiting.length > 0 || reading.length > 0) {
       const free = 1 + READ_AHEAD_SEGMENTS - reading.length;
-      for (const { segment, room: readBuffer } of waiting.splice(0, free)) {
+      for (const { segment, readBuffer } of waiting.splice(0, free)) {
         const path = join(directory, segment.name);
         const read = readWhole(vfs, path, readBuffer).then((bytes) => ({ segment, bytes }));
         // The error is thrown when this segment is needed.
@@ -133,14 +133,14 @@ export async function readHeaders(
  * @throws RaftStoreError `corrupt`.
  */
 export async function walkLog(
-  place: LogLocation,
+  location: LogLocation,
   segments: readonly NamedSegment[],
   visit: (walked: WalkedRecord) => string | undefined,
 ): Promise<LogEnd | undefined> {
-  const { directory } = place;
+  const { directory } = location;
   let end: WalkedSegment | undefined;
   let previous: NamedSegment | undefined;
-  for await (const { segment, bytes } of readAhead(place, segments)) {
+  for await (const { segment, bytes } of readAhead(location, segments)) {
     const path = join(directory, segment.name);
     if (previous !== undefined && end !== undefined) {
       checkSuccession(join(directory, previous.name), end, segment.header);
@@ -149,13 +149,13 @@ export async function walkLog(
       throw corrupt(path, 8, "an unencrypted segment follows an encrypted one");
     }
     previous = segment;
-    const cipher = segmentCipher(place.keys, path, segment.header);
+    const cipher = segmentCipher(location.keys, path, segment.header);
     const isLast = segment === segments.at(-1);
     end = walkSegment({ path, segment, cipher, bytes, isLast, from: undefined }, visit);
     // A running store may have been writing while the file was read, which looks like damage. Read it again: only real damage stays at the same offset.
     while (end.proof !== undefined) {
       const from: WalkedSegment = end;
-      const again = await readWhole(place.vfs, path, new Uint8Array(segment.fileBytes));
+      const again = await readWhole(location.vfs, path, new Uint8Array(segment.fileBytes));
       end = walkSegment({ path, segment, cipher, bytes: again, isLast, from }, visit);
       if (end.proof !== undefined && end.offset === from.offset) {
         const message = `a synced record is damaged (a newer record is at ${end.proof})`;

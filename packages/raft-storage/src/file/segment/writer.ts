@@ -1,6 +1,6 @@
 import { assert } from "../../internal/assert.ts";
 import { TAIL_BYTES, UNWRITTEN_BYTES_MAX } from "../../limits.ts";
-import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { IoModeSelector } from "../vfs/io-mode.ts";
 import { pageAligned } from "../vfs/page-aligned.ts";
 import {
@@ -31,7 +31,7 @@ export interface WriterEnd extends Omit<LogEnd, "torn"> {
 export class SegmentWriter {
   readonly sequence: number;
   readonly #file: VfsFile;
-  readonly #pace: IoModeSelector;
+  readonly #ioMode: IoModeSelector;
   readonly #tail: LogTail;
   readonly #salt: Uint8Array;
   readonly #fileBytes: number;
@@ -42,10 +42,10 @@ export class SegmentWriter {
   /** Number of the next encrypted piece. Increases even if the write fails. */
   #piece = FIRST_PIECE + 1;
 
-  private constructor(file: VfsFile, end: WriterEnd, pace: IoModeSelector, tail: LogTail) {
+  private constructor(file: VfsFile, end: WriterEnd, ioMode: IoModeSelector, tail: LogTail) {
     this.sequence = end.header.sequence;
     this.#file = file;
-    this.#pace = pace;
+    this.#ioMode = ioMode;
     this.#tail = tail;
     this.#salt = end.header.salt;
     this.#fileBytes = end.fileBytes;
@@ -59,16 +59,16 @@ export class SegmentWriter {
   static async open(
     file: VfsFile,
     end: WriterEnd,
-    pace: IoModeSelector,
+    ioMode: IoModeSelector,
     tail: LogTail = new LogTail(),
   ): Promise<SegmentWriter> {
     await tail.moveTo(file, end.offset);
-    return new SegmentWriter(file, end, pace, tail);
+    return new SegmentWriter(file, end, ioMode, tail);
   }
 
   /** Returns the writer for the next segment. Do not use this one afterwards. */
   next(file: VfsFile, end: WriterEnd): Promise<SegmentWriter> {
-    return SegmentWriter.open(file, end, this.#pace, this.#tail);
+    return SegmentWriter.open(file, end, this.#ioMode, this.#tail);
   }
 
   /** Offset of the next record. */
@@ -127,7 +127,7 @@ export class SegmentWriter {
   #write(before: PreviousEnd): Promise<void> | undefined {
     if (this.#durable === this.#end) return undefined;
     const { data, position } = this.#tail.blocks(this.#durable, this.#end);
-    if (this.#pace.blocking && this.#writeNow(data, position)) return undefined;
+    if (this.#ioMode.blocking && this.#writeNow(data, position)) return undefined;
     return this.#writeInBackground(data, position, before);
   }
 
@@ -168,7 +168,7 @@ export class SegmentWriter {
 
   #wrote(startedAt: number): void {
     const endedAt = performance.now();
-    this.#pace.record(endedAt - startedAt, endedAt);
+    this.#ioMode.record(endedAt - startedAt, endedAt);
     this.#durable = this.#end;
   }
 
@@ -202,7 +202,7 @@ interface PreviousEnd {
 
 /** Size of a record on disk for a plain body of this length. */
 export function storedBytes(bodyBytes: number, cipher: FileCipher | undefined): number {
-  return recordBytes(bodyBytes + (cipher === undefined ? 0 : SEAL_BYTES));
+  return recordBytes(bodyBytes + (cipher === undefined ? 0 : AUTH_TAG_BYTES));
 }
 
 /** Writes a record into `record`, including all padding. */
@@ -253,7 +253,7 @@ class LogTail {
   #sizeFor(bytes: number): number {
     let size = TAIL_BYTES;
     while (size < bytes) size *= 2;
-    const present = this.#bytes.byteLength;
-    return size <= present && 8 * size > present ? present : size;
+    const current = this.#bytes.byteLength;
+    return size <= current && 8 * size > current ? current : size;
   }
 }

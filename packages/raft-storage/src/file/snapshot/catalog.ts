@@ -1,4 +1,4 @@
-import { type SnapshotFile, type SnapshotRetention, superseded } from "./retention.ts";
+import { type SnapshotFile, type SnapshotRetention, expiredSnapshots } from "./retention.ts";
 import type { SnapshotLocation } from "./writer.ts";
 import type { SnapshotReader } from "../../store.ts";
 import { join } from "node:path";
@@ -7,18 +7,18 @@ import { openSnapshotFile } from "./read.ts";
 
 /** The snapshot files: which exist, which are being read, and which can be deleted. */
 export class SnapshotCatalog {
-  readonly #place: SnapshotLocation;
+  readonly #location: SnapshotLocation;
   readonly #retention: SnapshotRetention;
   /** In ascending order of index. */
   #files: SnapshotFile[];
   readonly #readers = new Map<string, number>();
 
   constructor(
-    place: SnapshotLocation,
+    location: SnapshotLocation,
     retention: SnapshotRetention,
     files: readonly SnapshotFile[],
   ) {
-    this.#place = place;
+    this.#location = location;
     this.#retention = retention;
     this.#files = [...files];
   }
@@ -35,7 +35,7 @@ export class SnapshotCatalog {
   /** Opens a snapshot for reading. Its file is kept until all readers are closed. */
   async open(metadata: SnapshotFile["metadata"]): Promise<SnapshotReader> {
     const name = snapshotName(metadata);
-    const reader = await openSnapshotFile(this.#place, metadata);
+    const reader = await openSnapshotFile(this.#location, metadata);
     this.#readers.set(name, (this.#readers.get(name) ?? 0) + 1);
     let closed: Promise<void> | undefined;
     const close = (): Promise<void> => {
@@ -52,8 +52,8 @@ export class SnapshotCatalog {
    * the next open.
    */
   async prune(): Promise<void> {
-    const { vfs, directory, nowMs } = this.#place;
-    for (const { name } of superseded(this.#files, this.#retention, nowMs())) {
+    const { vfs, directory, nowMs } = this.#location;
+    for (const { name } of expiredSnapshots(this.#files, this.#retention, nowMs())) {
       if ((this.#readers.get(name) ?? 0) > 0) continue;
       await vfs.remove(join(directory, name));
       this.#files = this.#files.filter((file) => file.name !== name);

@@ -1,5 +1,5 @@
 import type { SnapshotMetadata } from "@waggle/raft-core";
-import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { FileKey, KeyRing } from "../keys/key-ring.ts";
 import { wrongKey } from "../../errors.ts";
 import { crc32 } from "../crc32.ts";
@@ -54,7 +54,7 @@ export interface SnapshotEncryption {
 
 /** Size of the stored data. */
 export function storedDataBytes(dataBytes: number, seal: SnapshotEncryption | undefined): number {
-  return seal === undefined ? dataBytes : dataBytes + SEAL_BYTES * piecesOf(dataBytes, seal);
+  return seal === undefined ? dataBytes : dataBytes + AUTH_TAG_BYTES * piecesOf(dataBytes, seal);
 }
 
 /** Number of pieces; at least one. */

@@ -1,4 +1,4 @@
-import { type FileCipher, SEAL_BYTES } from "../keys/cipher.ts";
+import { type FileCipher, AUTH_TAG_BYTES } from "../keys/cipher.ts";
 import type { LogLocation } from "../segment/walk.ts";
 import type { SnapshotHeader, SnapshotEncryption } from "./format.ts";
 import type { SnapshotMetadata } from "@waggle/raft-core";
@@ -107,7 +107,7 @@ async function* readPieces(
   sealed: { readonly seal: SnapshotEncryption; readonly cipher: FileCipher },
 ): AsyncGenerator<Uint8Array> {
   const count = piecesOf(head.dataBytes, sealed.seal);
-  const pieceBytes = sealed.seal.pieceBytes + SEAL_BYTES;
+  const pieceBytes = sealed.seal.pieceBytes + AUTH_TAG_BYTES;
   const end = head.dataOffset + storedDataBytes(head.dataBytes, sealed.seal);
   for (let counter = 0; counter < count; counter += 1) {
     const offset = head.dataOffset + counter * pieceBytes;

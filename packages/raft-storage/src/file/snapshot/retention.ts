@@ -19,7 +19,7 @@ export interface SnapshotFile {
 }
 
 /** Returns the snapshots that can be deleted; never the newest, which is last. */
-export function superseded(
+export function expiredSnapshots(
   files: readonly SnapshotFile[],
   { snapshotsMax, snapshotAgeMsMax }: SnapshotRetention,
   nowMs: number,

@@ -74,7 +74,7 @@ export interface SnapshotLocation {
 export class SnapshotWriter implements StageSink {
   readonly name: string;
   readonly metadata: SnapshotMetadata;
-  readonly #place: SnapshotLocation;
+  readonly #location: SnapshotLocation;
   readonly #file: VfsFile;
   readonly #sealer: PieceSealer | undefined;
   #unsyncedBytes = 0;
@@ -85,25 +85,25 @@ export class SnapshotWriter implements StageSink {
   crc32 = 0;
 
   private constructor(
-    place: SnapshotLocation,
+    location: SnapshotLocation,
     file: VfsFile,
     about: { name: string; metadata: SnapshotMetadata },
   ) {
-    this.#place = place;
+    this.#location = location;
     this.#file = file;
     this.name = about.name;
     this.metadata = about.metadata;
-    const { keys } = place;
+    const { keys } = location;
     this.#sealer = keys === undefined ? undefined : new PieceSealer(keys, about);
   }
 
   static async create(
-    place: SnapshotLocation,
+    location: SnapshotLocation,
     metadata: SnapshotMetadata,
   ): Promise<SnapshotWriter> {
     const name = temporaryName("snapshot", randomUUID());
-    const file = await place.vfs.open(join(place.directory, name), "create");
-    return new SnapshotWriter(place, file, { name, metadata });
+    const file = await location.vfs.open(join(location.directory, name), "create");
+    return new SnapshotWriter(location, file, { name, metadata });
   }
 
   async write(chunk: Uint8Array): Promise<void> {
@@ -124,7 +124,7 @@ export class SnapshotWriter implements StageSink {
     const head = encodeSnapshotHeader(this.metadata, {
       dataBytes: this.byteLength,
       dataCrc: this.#storedCrc,
-      takenAtMs: this.#place.nowMs(),
+      takenAtMs: this.#location.nowMs(),
       seal: this.#sealer?.seal,
     });
     await writeFully(this.#file, head, 0);
@@ -147,7 +147,7 @@ export class SnapshotWriter implements StageSink {
   async discard(): Promise<void> {
     if (this.#open) await this.#file.close().catch(() => undefined);
     this.#open = false;
-    const path = join(this.#place.directory, this.name);
-    await this.#place.vfs.remove(path).catch(() => undefined);
+    const path = join(this.#location.directory, this.name);
+    await this.#location.vfs.remove(path).catch(() => undefined);
   }
 }

@@ -65,7 +65,7 @@ export class Client implements Origin, Remote {
     this.network = networkOf(this.address);
     if ("encrypted" in socket) {
       const { servername } = socket as { servername?: string | false };
-      this.serverName = typeof servername === "string" ? nameOf(servername) : "";
+      this.serverName = typeof servername === "string" ? normalizeServerName(servername) : "";
     }
     socket.on("close", () => {
       for (const exchange of this.exchanges) exchange.close();
@@ -126,7 +126,7 @@ export class Client implements Origin, Remote {
 }
 
 /** Normalizes a TLS server name (SNI) to the form that routes use. */
-export function nameOf(serverName: string): string {
+export function normalizeServerName(serverName: string): string {
   return serverName.toLowerCase().replace(/\.$/, "");
 }
 

@@ -36,7 +36,7 @@ const WHOLE_URL = /^https?:\/\/([^/?]*)\/?(.*)$/is;
 const TARGET = /^\/[!"$-~\u0080-\u00FF]*$/;
 
 /** Headers that a client could spoof and a target would trust. CGI and its successors read `_` as `-`, and `proxy` as the variable `HTTP_PROXY`. */
-const FORGED = /^(?:x[_-]forwarded[_-]|(?:x[_-]real[_-]ip|forwarded|proxy)$)/;
+const SPOOFABLE_FIELDS = /^(?:x[_-]forwarded[_-]|(?:x[_-]real[_-]ip|forwarded|proxy)$)/;
 
 /** The fields that the relay reads. Repeats are joined, which makes a host or a length invalid. */
 const READ_FIELDS = [
@@ -51,13 +51,13 @@ const READ_FIELDS = [
   "transfer-encoding",
 ] as const;
 const READ: ReadonlySet<string> = new Set(READ_FIELDS);
-type Read = Map<(typeof READ_FIELDS)[number], string>;
+type InspectedFields = Map<(typeof READ_FIELDS)[number], string>;
 
 /** Validates a request. Returns an error response if it is invalid or contradictory. */
 export function readRequest(raw: RawRequest): Request | LocalResponse {
   const { method, rawHeaders } = raw;
   if (isTooLarge(rawHeaders)) return REFUSALS.largeHead;
-  const { fields, read } = sortFields(rawHeaders);
+  const { fields, read } = partitionFields(rawHeaders);
   // Node 20.8 accepts names that are empty or have a space, and throws when they are sent with HTTP/2.
   if (!fields.every(([name]) => isToken(name))) return REFUSALS.badField;
   const url = raw.target.startsWith("/") ? null : WHOLE_URL.exec(raw.target);
@@ -95,7 +95,7 @@ function isTooLarge(rawHeaders: readonly string[]): boolean {
   return names.length > HEAD_FIELDS_MAX || bytesOf(rawHeaders) > HEAD_BYTES_MAX;
 }
 
-function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read } {
+function partitionFields(rawHeaders: readonly string[]): { fields: Fields; read: InspectedFields } {
   const fields: Fields = [];
   const read = new Map<string, string>();
   for (let at = 0; at < rawHeaders.length; at += 2) {
@@ -108,13 +108,13 @@ function sortFields(rawHeaders: readonly string[]): { fields: Fields; read: Read
       read.set(name, before === undefined ? value : before + separator + value);
       if (name === "host" || name === "cookie" || name === "expect") continue;
     }
-    if (!name.startsWith(":") && isForwarded(name) && !FORGED.test(name))
+    if (!name.startsWith(":") && isForwarded(name) && !SPOOFABLE_FIELDS.test(name))
       fields.push([original, value]);
   }
   // HTTP/2 may split this field, but HTTP/1.1 may not.
   const cookie = read.get("cookie");
   if (cookie !== undefined) fields.push(["Cookie", cookie]);
-  return { fields, read: read as Read };
+  return { fields, read: read as InspectedFields };
 }
 
 function hostOf(authority: string): string | undefined {
@@ -122,7 +122,7 @@ function hostOf(authority: string): string | undefined {
 }
 
 /** The body length from the headers. `NaN` if they are invalid or contradictory. */
-function bodyBytesOf({ version, isOpen }: RawRequest, read: Read): number | undefined {
+function bodyBytesOf({ version, isOpen }: RawRequest, read: InspectedFields): number | undefined {
   const length = read.get("content-length");
   const coding = read.get("transfer-encoding")?.toLowerCase();
   if (coding !== undefined)

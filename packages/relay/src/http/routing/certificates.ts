@@ -3,7 +3,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import type { HostCertificate } from "../../http-types.ts";
 import { wildcardOf } from "./route-table.ts";
 
-interface Parsed {
+interface ParsedCertificate {
   readonly context: SecureContext;
   readonly leaf: X509Certificate;
 }
@@ -11,7 +11,7 @@ interface Parsed {
 /** Finds the certificate of a host name: its own, or else that of its wildcard. Parses each at its first use. */
 export class Certificates {
   readonly #all: ReadonlyMap<string, HostCertificate>;
-  readonly #parsed = new WeakMap<HostCertificate, Parsed | undefined>();
+  readonly #parsed = new WeakMap<HostCertificate, ParsedCertificate | undefined>();
 
   constructor(all: ReadonlyMap<string, HostCertificate>) {
     this.#all = all;
@@ -27,7 +27,7 @@ export class Certificates {
     return this.#find(serverName)?.leaf.checkHost(host, options) !== undefined;
   }
 
-  #find(name: string): Parsed | undefined {
+  #find(name: string): ParsedCertificate | undefined {
     const certificate = this.#all.get(name) ?? this.#all.get(wildcardOf(name));
     if (certificate === undefined) return undefined;
     if (!this.#parsed.has(certificate)) this.#parsed.set(certificate, parse(certificate));
@@ -35,7 +35,7 @@ export class Certificates {
   }
 }
 
-function parse({ chain, key }: HostCertificate): Parsed | undefined {
+function parse({ chain, key }: HostCertificate): ParsedCertificate | undefined {
   try {
     return { context: createSecureContext({ cert: chain, key }), leaf: new X509Certificate(chain) };
   } catch {

@@ -22,12 +22,12 @@ export function isProxy({ address, isUnknown }: Remote, proxies: TrustedProxies)
 function isTrusted(proxies: TrustedProxies, address: string): boolean {
   if (proxies.subnets.length === 0) return false;
   let list = lists.get(proxies);
-  if (list === undefined) lists.set(proxies, (list = listOf(proxies)));
+  if (list === undefined) lists.set(proxies, (list = toSubnetList(proxies)));
   return list.check(address, familyOf(address));
 }
 
 /** @throws if a subnet is invalid. */
-export function listOf({ subnets }: TrustedProxies): BlockList {
+export function toSubnetList({ subnets }: TrustedProxies): BlockList {
   const list = new BlockList();
   for (const subnet of subnets) {
     const [, address = "", bits = isIPv6(address) ? 128 : 32] =

@@ -24,18 +24,18 @@ export class PasswordProcess {
   }
 
   /** Resolves with `undefined` if the process has failed. Calls must not overlap. */
-  async compare(question: PasswordCheck): Promise<boolean | undefined> {
+  async compare(check: PasswordCheck): Promise<boolean | undefined> {
     this.#stopAfter(PROCESS_RESPONSE_TIMEOUT_MS);
     const isRight = await new Promise<boolean | undefined>((resolve) => {
       this.#settle = resolve;
-      if (this.#child === undefined) this.#start(question);
-      else this.#child.send(question);
+      if (this.#child === undefined) this.#start(check);
+      else this.#child.send(check);
     }).catch(() => undefined);
     this.#stopAfter(IDLE_MS);
     return isRight;
   }
 
-  #start(question: PasswordCheck): void {
+  #start(check: PasswordCheck): void {
     const [program, ...args] = this.#command;
     const child = spawn(program, args, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     const end = (): void => {
@@ -45,7 +45,7 @@ export class PasswordProcess {
     child.on("error", end).on("exit", end);
     child.once("spawn", () => child.send({ role: "passwords" }));
     child.on("message", (reply: boolean | "started") => {
-      if (reply === "started") child.send(question);
+      if (reply === "started") child.send(check);
       else if (this.#child === child) this.#settle(reply);
     });
     child.unref();
@@ -79,8 +79,8 @@ export async function runPasswordProcess(): Promise<void> {
     reply(isRight);
   };
   setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
-  process.on("message", (question: PasswordCheck) => {
-    setTimeout(answer, Math.max(0, restsUntilMs - performance.now()), question);
+  process.on("message", (check: PasswordCheck) => {
+    setTimeout(answer, Math.max(0, restsUntilMs - performance.now()), check);
   });
   reply("started");
 }

@@ -24,7 +24,7 @@ function lenientInterpretations(path: string): string[][] {
 
 /** The form in which the path of a route is compared with {@link possibleInterpretations}. */
 export function canonicalSegments(path: string): string[] {
-  return folded(lenientInterpretations(path)[0] ?? []);
+  return normalizeSegments(lenientInterpretations(path)[0] ?? []);
 }
 
 /** All ways in which a backend might interpret a path: the lenient ones, and those of a backend that parses it as a URL, before or after decoding. Such a backend reads `x` in `//x/admin` as a host name, and ends the path at `?` or `#`. `undefined` if the path is too complex to check. */
@@ -37,11 +37,13 @@ export function possibleInterpretations(path: string): string[][] | undefined {
     // Some parsers take `\` for `/`, and skip further slashes before the host name.
     return [cut, cut.replace(/^\/\/[^/]*/, ""), cut.replace(/^[/\\]{2,}[^/\\]*/, "")];
   });
-  return [...new Set([path, ...asAddresses])].flatMap(lenientInterpretations).map(folded);
+  return [...new Set([path, ...asAddresses])]
+    .flatMap(lenientInterpretations)
+    .map(normalizeSegments);
 }
 
 /** Normalizes segments. Some servers treat equivalent Unicode letters alike, or drop control characters. Windows drops dots at the end of a name. */
-function folded(segments: readonly string[]): string[] {
+function normalizeSegments(segments: readonly string[]): string[] {
   return Buffer.from(segments.join("/"), "latin1")
     .toString()
     .normalize("NFKC")

@@ -116,14 +116,14 @@ export class Router {
   }
 
   /** Whether this connection may carry requests for the host. A proxy uses its connections for all names. A browser uses one for all names of the certificate. */
-  #mayAskFor({ client, origin }: Exchange, host: string): boolean {
+  #mayServeHost({ client, origin }: Exchange, host: string): boolean {
     const { serverName = "" } = client;
     if (serverName === "" || serverName === host || origin.isForwarded === true) return true;
     return this.#table.has(host) && this.certificates.covers(serverName, host);
   }
 
   #find(exchange: Exchange, { host, target }: Request): Route | LocalResponse {
-    if (!this.#mayAskFor(exchange, host)) return REFUSALS.otherName;
+    if (!this.#mayServeHost(exchange, host)) return REFUSALS.otherName;
     const { acmeThumbprint } = this.#options.model;
     const path = pathOf(target);
     const token = acmeThumbprint === "" ? undefined : CHALLENGE.exec(path)?.[1];
@@ -140,9 +140,9 @@ export class Router {
       (route.htpasswd === undefined
         ? undefined
         : this.#passwords.check(route, request.authorization ?? "", network));
-    const proceed = (answer: LocalResponse | undefined): void => {
+    const proceed = (response: LocalResponse | undefined): void => {
       if (exchange.state !== "waiting") return;
-      if (answer !== undefined) exchange.respond(answer);
+      if (response !== undefined) exchange.respond(response);
       else if ((request.bodyBytes ?? 0) > (route.bodyBytesMax ?? Infinity))
         exchange.respond(REFUSALS.largeBody);
       else if (!this.#requests.take(route.id, network)) exchange.respond(REFUSALS.busy);

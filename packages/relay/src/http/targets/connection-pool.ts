@@ -25,18 +25,18 @@ export class ConnectionPool {
   }
 
   /** A connection that has been idle for at most `idleMsMax`. The target may have closed it a moment ago. */
-  take(target: Target, dialect: UpstreamProtocol, idleMsMax: number): Connection | undefined {
-    return this.#kept[dialect].get(target.id)?.take(performance.now() - idleMsMax);
+  take(target: Target, protocol: UpstreamProtocol, idleMsMax: number): Connection | undefined {
+    return this.#kept[protocol].get(target.id)?.take(performance.now() - idleMsMax);
   }
 
   /** Speaks HTTP on a new connection with the target. */
-  add(target: Target, dialect: UpstreamProtocol, upstream: Stream): Connection {
+  add(target: Target, protocol: UpstreamProtocol, upstream: Stream): Connection {
     let kept = new TargetKeepAlivePool(target);
     if (this.#isWanted(target)) {
-      kept = this.#kept[dialect].get(target.id) ?? kept;
-      this.#kept[dialect].set(target.id, kept);
+      kept = this.#kept[protocol].get(target.id) ?? kept;
+      this.#kept[protocol].set(target.id, kept);
     } else kept.close();
-    return new (dialect === "http" ? Http1Connection : Http2Connection)(upstream, kept);
+    return new (protocol === "http" ? Http1Connection : Http2Connection)(upstream, kept);
   }
 
   /** Updates the pooled connections after a target has changed. */
@@ -64,11 +64,11 @@ export class ConnectionPool {
 
   #isWanted(target: Target): boolean {
     const now = this.#targets.get(target.id);
-    return !this.#isRetired && now?.ready === true && placeOf(now) === placeOf(target);
+    return !this.#isRetired && now?.ready === true && endpointKey(now) === endpointKey(target);
   }
 }
 
-function placeOf({ address, peer, pid }: Target): string {
+function endpointKey({ address, peer, pid }: Target): string {
   return JSON.stringify([address?.host, address?.port, peer, pid]);
 }
 

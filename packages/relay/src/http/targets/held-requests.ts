@@ -34,7 +34,7 @@ export interface HeldRequest {
   /** For how long it has been connecting to a target. 0 if it is not. */
   connectingMs(): number;
   resume(pool: string): void;
-  refuse(answer: LocalResponse): void;
+  refuse(response: LocalResponse): void;
 }
 
 /** The held requests of one route. */
@@ -54,7 +54,7 @@ interface RouteQueue {
 export class HeldRequests {
   readonly #routes: ReadonlyMap<string, Route>;
   readonly #pools: Pools;
-  readonly #lines = new Map<string, RouteQueue>();
+  readonly #queues = new Map<string, RouteQueue>();
   readonly #bytes: Quota;
 
   constructor(routes: ReadonlyMap<string, Route>, pools: Pools, bytesMax: () => number) {
@@ -65,7 +65,7 @@ export class HeldRequests {
 
   /** Whether new requests for the route must queue, even if it has a target. */
   hasQueue(routeId: string): boolean {
-    return (this.#lines.get(routeId)?.waiting.size ?? 0) > 0;
+    return (this.#queues.get(routeId)?.waiting.size ?? 0) > 0;
   }
 
   /** Queues the request. If the queue is full, forwards or rejects it immediately. */
@@ -75,15 +75,15 @@ export class HeldRequests {
     const pool = this.#poolFor(waiter);
     if (pool === undefined && !this.#mayWait(waiter)) waiter.refuse(waiter.failure);
     else if (this.#bytes.take(routeId, waiter.client, bytesOf(waiter))) {
-      const line = this.#lines.get(routeId) ?? {
+      const queue = this.#queues.get(routeId) ?? {
         waiting: new Set(),
         released: new Set(),
         releasedMax: RELEASED_AT_FIRST,
       };
-      this.#lines.set(routeId, line);
-      line.waiting.add(waiter);
+      this.#queues.set(routeId, queue);
+      queue.waiting.add(waiter);
       counters.held++;
-      if (pool !== undefined) this.#release(routeId, line);
+      if (pool !== undefined) this.#release(routeId, queue);
     } else if (pool !== undefined) waiter.resume(pool);
     else {
       counters.holdCounts.refused++;
@@ -93,52 +93,52 @@ export class HeldRequests {
 
   /** Dequeues a request. Call it when the request has a response, has ended, or must be queued again. */
   remove(waiter: HeldRequest): void {
-    const line = this.#lines.get(waiter.route.id);
-    if (line === undefined) return;
-    this.#end(line, waiter, "abandoned");
-    if (line.released.delete(waiter)) this.#release(waiter.route.id, line);
+    const queue = this.#queues.get(waiter.route.id);
+    if (queue === undefined) return;
+    this.#end(queue, waiter, "abandoned");
+    if (queue.released.delete(waiter)) this.#release(waiter.route.id, queue);
   }
 
   /** Re-evaluates the queues. Call it after targets or routes change. */
   update(): void {
-    for (const [routeId, line] of this.#lines) this.#release(routeId, line);
+    for (const [routeId, queue] of this.#queues) this.#release(routeId, queue);
   }
 
   tick(): void {
-    for (const [routeId, line] of this.#lines) {
-      const { waiting, released } = line;
+    for (const [routeId, queue] of this.#queues) {
+      const { waiting, released } = queue;
       if ([...released].some((waiter) => waiter.connectingMs() > SLOW_CONNECT_MS))
-        line.releasedMax = Math.max(1, line.releasedMax / 2);
-      else if (released.size >= line.releasedMax) line.releasedMax *= RELEASED_GROWTH;
-      this.#release(routeId, line);
-      for (const waiter of waiting) this.#endIfLate(line, waiter);
-      if (waiting.size === 0) this.#lines.delete(routeId);
+        queue.releasedMax = Math.max(1, queue.releasedMax / 2);
+      else if (released.size >= queue.releasedMax) queue.releasedMax *= RELEASED_GROWTH;
+      this.#release(routeId, queue);
+      for (const waiter of waiting) this.#endIfLate(queue, waiter);
+      if (waiting.size === 0) this.#queues.delete(routeId);
     }
   }
 
-  #endIfLate(line: RouteQueue, waiter: HeldRequest): void {
+  #endIfLate(queue: RouteQueue, waiter: HeldRequest): void {
     const pool = this.#poolFor(waiter);
     if (pool !== undefined) {
       if (performance.now() - waiter.sinceMs >= holdMsOf(waiter.route))
-        this.#send(line, waiter, pool);
+        this.#send(queue, waiter, pool);
     } else if (!this.#mayWait(waiter)) {
-      this.#end(line, waiter, "expired");
+      this.#end(queue, waiter, "expired");
       waiter.refuse(waiter.failure);
     }
   }
 
-  #release(routeId: string, line: RouteQueue): void {
+  #release(routeId: string, queue: RouteQueue): void {
     if (this.#pools.sizeOf(poolOf(this.#routes.get(routeId))) === 0) return;
-    for (const waiter of line.waiting) {
-      if (line.released.size >= line.releasedMax) return;
+    for (const waiter of queue.waiting) {
+      if (queue.released.size >= queue.releasedMax) return;
       const pool = this.#poolFor(waiter);
-      if (pool !== undefined) this.#send(line, waiter, pool);
+      if (pool !== undefined) this.#send(queue, waiter, pool);
     }
   }
 
-  #send(line: RouteQueue, waiter: HeldRequest, pool: string): void {
-    this.#end(line, waiter, "released");
-    line.released.add(waiter);
+  #send(queue: RouteQueue, waiter: HeldRequest, pool: string): void {
+    this.#end(queue, waiter, "released");
+    queue.released.add(waiter);
     // Defer the call: a request that fails immediately would otherwise rejoin the queue while the caller iterates over it.
     queueMicrotask(() => waiter.resume(pool));
   }

@@ -13,7 +13,7 @@ const LINE_END = Buffer.from("\r\n");
 const LAST_CHUNK = Buffer.from("0\r\n\r\n");
 
 /** The request that a connection carries. */
-interface Current {
+interface InFlightRequest {
   readonly receiver: ResponseReceiver;
   readonly reader: ResponseParser;
   readonly upgradeTo: string | undefined;
@@ -30,18 +30,18 @@ export class Http1Connection
 {
   idleSinceMs: number | undefined;
   readonly #upstream: Stream;
-  readonly #keeper: KeepAlivePool;
-  #current: Current | undefined;
+  readonly #pool: KeepAlivePool;
+  #current: InFlightRequest | undefined;
   #isClosing = false;
   #isTargetFull = false;
   #isClientFull = false;
   #isHeadAlone = false;
   #isJoined = false;
 
-  constructor(upstream: Stream, keeper: KeepAlivePool) {
+  constructor(upstream: Stream, pool: KeepAlivePool) {
     super();
     this.#upstream = upstream;
-    this.#keeper = keeper;
+    this.#pool = pool;
   }
 
   get hasCapacity(): boolean {
@@ -95,7 +95,7 @@ export class Http1Connection
 
   cancel(): void {
     this.#current = undefined;
-    this.#keeper.forget(this);
+    this.#pool.forget(this);
     this.onBroken();
   }
 
@@ -166,30 +166,30 @@ export class Http1Connection
     current?.receiver.onFailure(cause, current.isSilent);
   }
 
-  #awaitRest({ receiver }: Current): boolean {
+  #awaitRest({ receiver }: InFlightRequest): boolean {
     if (this.#isHeadAlone) receiver.onPause();
     return !this.#isClientFull;
   }
 
-  #finish({ receiver, reader, isSent }: Current, isClean: boolean): void {
+  #finish({ receiver, reader, isSent }: InFlightRequest, isClean: boolean): void {
     this.#current = undefined;
     this.idleSinceMs = performance.now();
     if (!isSent) this.cancel();
     else if (isClean && reader.isReusable && !this.#isClosing) {
       // A tunnel passes on what it has read, also while it is paused.
       this.onDrain();
-      this.#keeper.offer(this);
+      this.#pool.offer(this);
     } else this.close();
     receiver.onEnd(reader.fields.length > 0 ? reader.fields : undefined);
   }
 
-  #upgrade({ receiver, reader, upgradeTo, isSent }: Current, early: Buffer): void {
+  #upgrade({ receiver, reader, upgradeTo, isSent }: InFlightRequest, early: Buffer): void {
     if (upgradeTo === undefined) throw new Error("the request did not ask for an upgrade");
     const { protocol = upgradeTo, fields } = reader;
     if (carriesHttp(protocol)) throw new Error("the new protocol would skip the routes");
     if (!isSent) throw new Error("the upgrade came before the end of the request");
     this.#current = undefined;
-    this.#keeper.forget(this);
+    this.#pool.forget(this);
     receiver.onUpgrade([["Upgrade", protocol], ...fields], toDuplex(this.#upstream, early));
   }
 }

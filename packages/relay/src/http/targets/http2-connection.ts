@@ -17,14 +17,14 @@ import { toDuplex } from "./duplex-stream.ts";
 export class Http2Connection implements Connection {
   idleSinceMs: number | undefined;
   readonly #session: ClientHttp2Session;
-  readonly #keeper: KeepAlivePool;
+  readonly #pool: KeepAlivePool;
   readonly #destroy: () => void;
   #streams = 0;
   #streamsMax = STREAMS_MAX;
 
-  constructor(upstream: Stream, keeper: KeepAlivePool) {
+  constructor(upstream: Stream, pool: KeepAlivePool) {
     const duplex = toDuplex(upstream);
-    this.#keeper = keeper;
+    this.#pool = pool;
     this.#destroy = () => duplex.destroy();
     // Register this before Node's own listener: early Node 20 releases crash if the session writes after the stream has closed.
     duplex.on("close", () => this.#session.destroy(new Error("the connection has closed")));
@@ -34,7 +34,7 @@ export class Http2Connection implements Connection {
         this.#streamsMax = Math.min(maxConcurrentStreams, STREAMS_MAX);
       })
       .on("close", () => {
-        keeper.forget(this);
+        pool.forget(this);
         duplex.destroy();
       });
     // The same releases crash if the session writes during Node's own shutdown of the socket.
@@ -62,10 +62,10 @@ export class Http2Connection implements Connection {
     this.idleSinceMs = undefined;
     stream.on("close", () => {
       if (--this.#streams === 0) this.idleSinceMs = performance.now();
-      if (this.hasCapacity) this.#keeper.offer(this);
+      if (this.hasCapacity) this.#pool.offer(this);
       else if (this.#session.closed) this.close();
     });
-    if (this.hasCapacity) this.#keeper.offer(this);
+    if (this.hasCapacity) this.#pool.offer(this);
     receive(stream, method, receiver, aborter);
     return {
       sendBody: (chunk) => !stream.writable || stream.write(chunk),
@@ -76,7 +76,7 @@ export class Http2Connection implements Connection {
   }
 
   close(): void {
-    this.#keeper.forget(this);
+    this.#pool.forget(this);
     this.#session.close();
     // The session would wait for a target that hangs.
     if (this.#streams === 0) setImmediate(this.#destroy);

@@ -25,7 +25,7 @@ export class ResponseParser {
   fields: Fields = [];
   /** The value of the field `upgrade`. */
   protocol: string | undefined;
-  readonly #parts: ResponseParserCallbacks;
+  readonly #callbacks: ResponseParserCallbacks;
   readonly #isHead: boolean;
   #line = "";
   /** Bytes of lines since the last data. */
@@ -35,8 +35,8 @@ export class ResponseParser {
   #coding: string | undefined;
   #connection = "";
 
-  constructor(parts: ResponseParserCallbacks, method: string) {
-    this.#parts = parts;
+  constructor(callbacks: ResponseParserCallbacks, method: string) {
+    this.#callbacks = callbacks;
     this.#isHead = method === "HEAD";
   }
 
@@ -64,7 +64,7 @@ export class ResponseParser {
     this.#missing -= end - start;
     this.#lineBytes = 0;
     if (this.#missing === 0) this.state = this.state === "body" ? "done" : "chunk end";
-    this.#parts.onBody(chunk.subarray(start, end));
+    this.#callbacks.onBody(chunk.subarray(start, end));
     return end;
   }
 
@@ -134,7 +134,7 @@ export class ResponseParser {
     if (status < 200) {
       this.fields = fields;
       this.state = status === 101 ? "done" : "status";
-      if (status > 101) this.#parts.onInterim(status, fields);
+      if (status > 101) this.#callbacks.onInterim(status, fields);
       return;
     }
     const isChunked = this.#coding !== undefined;
@@ -152,7 +152,7 @@ export class ResponseParser {
     const closes = this.#connection !== "keep-alive" && itemsOf(this.#connection).includes("close");
     if (closes || this.endsWithConnection) this.isReusable = false;
     const rest = isChunked ? "body and trailers" : "body";
-    this.#parts.onHead({ status, fields, length, rest: isEmpty ? "nothing" : rest });
+    this.#callbacks.onHead({ status, fields, length, rest: isEmpty ? "nothing" : rest });
   }
 }
 

@@ -27,7 +27,7 @@ import type { Connection, ResponseReceiver, RequestSender } from "./connection.t
 import type { ConnectionPool, UpstreamProtocol } from "./connection-pool.ts";
 import type { HeldRequests, HeldRequest } from "./held-requests.ts";
 
-export interface CallOptions {
+export interface UpstreamRequestOptions {
   readonly exchange: Exchange;
   readonly request: Request;
   readonly route: Route;
@@ -44,14 +44,14 @@ const IDEMPOTENT = new Set(["GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"])
 
 /** Proxies one request to a target of its route, and the response back. Bodies are streamed, not buffered. */
 export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
-  readonly #options: CallOptions;
+  readonly #options: UpstreamRequestOptions;
   readonly #exchange: Exchange;
   #pool: { readonly protocol: "tcp"; readonly pool: string };
-  readonly #dialect: UpstreamProtocol;
+  readonly #upstreamProtocol: UpstreamProtocol;
   readonly #isRepeatable: boolean;
   readonly #upload: Flow;
   readonly #download: Flow;
-  #answerBytes: number | undefined;
+  #responseBytes: number | undefined;
   /** Why the last target failed. */
   #cause: string | undefined;
   /** The targets that could not be reached. */
@@ -74,13 +74,13 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   #waitedMs = 0;
   #progressBytes = 0;
 
-  constructor(options: CallOptions) {
+  constructor(options: UpstreamRequestOptions) {
     const { exchange, request, route } = options;
     const { address, network, scheme } = exchange.origin;
     this.#options = options;
     this.#exchange = exchange;
     this.#pool = { protocol: "tcp", pool: route.pool ?? "" };
-    this.#dialect = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
+    this.#upstreamProtocol = exchange.upgradeTo === undefined ? (route.protocol ?? "http") : "http";
     this.#isRepeatable = request.bodyBytes === 0 && IDEMPOTENT.has(request.method);
     const drop = (): void => this.#drop();
     this.#upload = { client: network, drop };
@@ -116,7 +116,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     this.#targetId = target.id;
     this.#leftMs = 0;
     const idleMsMax = this.#isRepeatable ? Infinity : RECENT_CONNECTION_MS;
-    const kept = this.#repeats > 0 ? undefined : connections.take(target, this.#dialect, idleMsMax);
+    const kept =
+      this.#repeats > 0 ? undefined : connections.take(target, this.#upstreamProtocol, idleMsMax);
     if (kept === undefined) void this.#dial(target);
     else this.#send(kept);
   }
@@ -127,8 +128,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   }
 
   onHead(head: ResponseHead): void {
-    this.#leaveLine();
-    this.#answerBytes = head.length;
+    this.#leaveQueue();
+    this.#responseBytes = head.length;
     try {
       this.#exchange.start(head);
       this.#tally(head.status);
@@ -139,7 +140,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onBody(chunk: Buffer): boolean {
     if (this.#exchange.write(chunk)) return true;
-    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#answerBytes);
+    this.#addBacklog(this.#download, BACKLOG_BYTES, this.#responseBytes);
     return false;
   }
 
@@ -153,7 +154,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
   }
 
   onUpgrade(fields: Fields, target: Duplex): void {
-    this.#leaveLine();
+    this.#leaveQueue();
     this.#release();
     this.#tally(101);
     const client = this.#exchange.upgrade(fields);
@@ -191,7 +192,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   onClientClose(): void {
     this.#release()?.cancel();
-    this.#leaveLine();
+    this.#leaveQueue();
     this.#options.backlogs.remove(this.#upload);
     this.#options.backlogs.remove(this.#download);
     this.#options.onClose();
@@ -199,7 +200,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
 
   tick(): void {
     const { state, body, isComplete } = this.#exchange;
-    const isStreamed = this.#options.request.isGrpc && this.#dialect === "h2c";
+    const isStreamed = this.#options.request.isGrpc && this.#upstreamProtocol === "h2c";
     if (state !== "waiting" || this.#sender === undefined || isStreamed) return;
     if (this.#isRepeatable && this.#repeats < RETRIES_MAX) this.#watchTarget();
     if (this.#bodyBytes - this.#progressBytes >= BODY_BYTES_MIN) {
@@ -212,12 +213,12 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     } else if (this.#waitedMs > BODY_TIMEOUT_MS) this.#refuse(REFUSALS.slowBody);
   }
 
-  #leaveLine(): void {
+  #leaveQueue(): void {
     if (this.#waiter !== undefined) this.#options.held.remove(this.#waiter);
   }
 
   #hold(): void {
-    this.#leaveLine();
+    this.#leaveQueue();
     const { held, route, request, counters, backlogs } = this.#options;
     backlogs.remove(this.#upload);
     this.#waiter = {
@@ -236,8 +237,8 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
         this.#tried = [];
         if (this.#exchange.state === "waiting") this.#tryNext();
       },
-      refuse: (answer) =>
-        this.#refuse(answer, answer === REFUSALS.unreachable ? this.#cause : undefined),
+      refuse: (response) =>
+        this.#refuse(response, response === REFUSALS.unreachable ? this.#cause : undefined),
     };
     held.add(this.#waiter);
   }
@@ -268,7 +269,7 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
       this.#tryNext();
     } else {
       this.#dialed = target;
-      this.#send(connections.add(target, this.#dialect, upstream));
+      this.#send(connections.add(target, this.#upstreamProtocol, upstream));
     }
   }
 
@@ -344,10 +345,10 @@ export class UpstreamRequest implements ResponseReceiver, ExchangeObserver {
     tallies.count(source, status, request.target);
   }
 
-  #refuse(answer: LocalResponse, cause?: string): void {
-    if (this.#exchange.state === "waiting") this.#tally(answer.status);
+  #refuse(response: LocalResponse, cause?: string): void {
+    if (this.#exchange.state === "waiting") this.#tally(response.status);
     this.#release()?.cancel();
     if (this.#exchange.state !== "answered")
-      this.#exchange.respond(answer, cause, this.#targetId || undefined);
+      this.#exchange.respond(response, cause, this.#targetId || undefined);
   }
 }

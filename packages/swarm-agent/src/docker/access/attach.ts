@@ -9,7 +9,7 @@ import { taskNameOf } from "../../base/templates.ts";
 import type { AttachOptions } from "../../executor.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { inspectContainer } from "../engine/containers.ts";
-import { connect, outputOf, resizeAt } from "./exec.ts";
+import { pipeInput, readExecOutput, resizeAt } from "./exec.ts";
 
 /** Connects to the streams of a container that has not started. @throws EngineError */
 export async function attachContainer(
@@ -27,9 +27,9 @@ export async function attachContainer(
     signal,
   });
   // With a terminal, the Engine closes the output at the end of the input.
-  connect(socket, openStdin ? input : undefined, signal, { endsInput: !tty });
+  pipeInput(socket, openStdin ? input : undefined, signal, { endsInput: !tty });
   async function* read(source: Socket): AsyncGenerator<ExecOutput> {
-    yield* outputOf(source, tty);
+    yield* readExecOutput(source, tty);
     const isOver = await inspectContainer(engine, name, { signal }).then(
       (container) => container?.isRunning !== true,
       () => false,

@@ -3,7 +3,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { PathStat, TaskAccess, TaskAccessErrorCode } from "@waggle/swarm-state";
 import { numberAt, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
-import { cutOff, readBody } from "../engine/connection.ts";
+import { toTruncationError, readBody } from "../engine/connection.ts";
 import { EngineError } from "../engine/errors.ts";
 import { type ContainerContext, execInContainer } from "./exec.ts";
 
@@ -36,7 +36,7 @@ export function createContainerAccess(context: ContainerContext): TaskAccess {
       try {
         yield* response as AsyncIterable<Buffer>;
       } catch (error) {
-        rethrow(cutOff(error));
+        rethrow(toTruncationError(error));
       }
     },
     writeArchive: async (path, archive, { copyOwner, keepTypes }) => {

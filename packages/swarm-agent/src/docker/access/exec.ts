@@ -44,12 +44,12 @@ export async function execInContainer(
     const options = { body: { Tty: tty }, upgrade: true, signal };
     return (await engine.stream("POST", `${path}/start`, options)).socket;
   });
-  if (socket !== undefined) connect(socket, stdin ? input : undefined, signal);
+  if (socket !== undefined) pipeInput(socket, stdin ? input : undefined, signal);
   const resize = (next: TerminalSize): Promise<void> =>
     tty ? resizeAt(context, path, next) : Promise.resolve();
   if (size !== undefined) await resize(size);
-  const exitCode = async () => numberAt(await until(context, path, hasExited), "ExitCode");
-  return { output: outputOf(socket, tty), resize, exitCode };
+  const exitCode = async () => numberAt(await pollExec(context, path, hasExited), "ExitCode");
+  return { output: readExecOutput(socket, tty), resize, exitCode };
 }
 
 /** Starts a command while the container is not paused. The runtime refuses a command while the container is frozen for a copy of its volumes. */
@@ -63,7 +63,7 @@ async function betweenPauses<T>(
   const release = await pauses.holdOff(textAt(exec, "ContainerID"), signal);
   const answer = start();
   // The Engine hands over the streams before it asks the runtime.
-  void answer.then(() => until(context, path, hasStarted)).then(release, release);
+  void answer.then(() => pollExec(context, path, hasStarted)).then(release, release);
   return answer;
 }
 
@@ -77,7 +77,7 @@ export async function resizeAt(
   await engine.call("POST", `${path}/resize`, { query: { h, w }, signal }).catch(() => undefined);
 }
 
-export function connect(
+export function pipeInput(
   socket: Socket,
   input: AsyncIterable<Uint8Array> | undefined,
   signal: AbortSignal,
@@ -91,7 +91,7 @@ export function connect(
     Readable.from(input, { objectMode: false }).on("error", close).pipe(socket, { end: endsInput });
 }
 
-export async function* outputOf(
+export async function* readExecOutput(
   socket: Socket | undefined,
   tty: boolean,
 ): AsyncGenerator<ExecOutput> {
@@ -113,7 +113,7 @@ function hasExited(exec: unknown): boolean {
 }
 
 /** Polls an exec instance until it meets the condition. The Engine has no blocking call for that. */
-async function until(
+async function pollExec(
   { engine, clock, signal }: ContainerContext,
   path: string,
   condition: (exec: unknown) => boolean,

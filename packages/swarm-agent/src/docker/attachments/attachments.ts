@@ -12,7 +12,7 @@ import {
   RECONNECT_MS_MAX,
 } from "../limits.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { prepareDns } from "./container-dns.ts";
 import { ContainerSetup } from "./container-setup.ts";
 import { listPlainContainers, type PlainContainer } from "./list-attached.ts";
@@ -24,7 +24,7 @@ import type {
   WantedEndpoint,
 } from "./types.ts";
 
-type Parts = Pick<ExecutorParts, "engine" | "engineNetworks" | "clock" | "logger">;
+type Dependencies = Pick<DockerDependencies, "engine" | "engineNetworks" | "clock" | "logger">;
 
 const EVENTS = {
   type: ["container", "network"],
@@ -33,7 +33,7 @@ const EVENTS = {
 
 /** Reconciles the attachment store with the Engine's containers, which are the source of truth. Containers are matched by address, so this node records nothing, and one reconciliation handles requests, events and restarts. */
 export class Attachments implements ContainerAttachments {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   readonly #options: AttachmentOptions;
   readonly #setup: ContainerSetup;
   readonly #closed = new AbortController();
@@ -48,14 +48,14 @@ export class Attachments implements ContainerAttachments {
   #retry: { cancel(): void } | undefined;
   #watching: Promise<void> | undefined;
 
-  constructor(parts: Parts, options: AttachmentOptions) {
-    this.#parts = parts;
+  constructor(deps: Dependencies, options: AttachmentOptions) {
+    this.#deps = deps;
     this.#options = options;
-    this.#setup = new ContainerSetup(parts, options);
+    this.#setup = new ContainerSetup(deps, options);
   }
 
   async prepare(wanted: WantedEndpoint): Promise<PreparedEndpoint | undefined> {
-    const { engine, engineNetworks } = this.#parts;
+    const { engine, engineNetworks } = this.#deps;
     const apiMinor = await engine.apiMinor();
     const id = this.#options.newId();
     const finish = (): Promise<void> => {
@@ -88,7 +88,7 @@ export class Attachments implements ContainerAttachments {
     this.#watching ??= this.#watch();
     this.#next ??= this.#last.then(async () => {
       this.#next = undefined;
-      await this.#compareOrRetry();
+      await this.#reconcileOrRetry();
     });
     this.#last = this.#next;
     return this.#last;
@@ -96,15 +96,15 @@ export class Attachments implements ContainerAttachments {
 
   async repair(): Promise<void> {
     try {
-      const containers = await listPlainContainers(this.#parts.engine, this.#closed.signal);
-      await restoreNetworks(this.#parts, this.#options, containers);
+      const containers = await listPlainContainers(this.#deps.engine, this.#closed.signal);
+      await restoreNetworks(this.#deps, this.#options, containers);
     } catch {
       // The next reconciliation tries again, and logs the reason.
     }
   }
 
   async disconnectAll(): Promise<void> {
-    const { engine, engineNetworks } = this.#parts;
+    const { engine, engineNetworks } = this.#deps;
     const names = new Set<string>();
     const failures: string[] = [];
     for (const { id, endpoints } of await listPlainContainers(engine))
@@ -126,42 +126,42 @@ export class Attachments implements ContainerAttachments {
     await Promise.all([this.#last, this.#watching]);
   }
 
-  async #compareOrRetry(): Promise<void> {
+  async #reconcileOrRetry(): Promise<void> {
     const { signal } = this.#closed;
     this.#retry?.cancel();
     try {
       signal.throwIfAborted();
-      const hasAttachments = await this.#compare();
-      if (hasAttachments) this.#compareAfter(LIST_INTERVAL_MS);
+      const hasAttachments = await this.#reconcile();
+      if (hasAttachments) this.#scheduleReconcile(LIST_INTERVAL_MS);
       this.#backoff.reset();
     } catch (error) {
       if (signal.aborted) return;
       const delayMs = this.#backoff.next();
       const message = "attached containers are not set up or reported yet; it is retried";
       if (delayMs === ATTACHMENTS_RETRY_MS_MIN)
-        this.#parts.logger.warn(message, { error: textOf(error) });
-      this.#compareAfter(delayMs);
+        this.#deps.logger.warn(message, { error: textOf(error) });
+      this.#scheduleReconcile(delayMs);
     }
   }
 
-  #compareAfter(delayMs: number): void {
+  #scheduleReconcile(delayMs: number): void {
     if (this.#closed.signal.aborted) return;
-    this.#retry = this.#parts.clock.setTimer(delayMs, () => void this.synchronise());
+    this.#retry = this.#deps.clock.setTimer(delayMs, () => void this.synchronise());
   }
 
   /** Reconciles once, and resolves to whether any attachments exist. Failures of single items are thrown after all items were processed. */
-  async #compare(): Promise<boolean> {
+  async #reconcile(): Promise<boolean> {
     // Drop finished preparations only right before listing: a listing that began earlier may lack the container, and its address would be freed.
     for (const [id, isAnswered] of this.#preparing) if (isAnswered) this.#preparing.delete(id);
     this.#attached = undefined;
-    const all = await listPlainContainers(this.#parts.engine, this.#closed.signal);
+    const all = await listPlainContainers(this.#deps.engine, this.#closed.signal);
     const attached = all.filter(({ endpoints }) => endpoints.length > 0);
     this.#attached = new Set(attached.map(({ id }) => id));
     const failures = [
       ...(await this.#setup.update(all)),
-      ...(await restoreNetworks(this.#parts, this.#options, attached)),
+      ...(await restoreNetworks(this.#deps, this.#options, attached)),
     ];
-    const users = usersByAddress(attached);
+    const users = containersByAddress(attached);
     const stored = await this.#options.store.list();
     for (const attachment of stored) {
       if (this.#preparing.has(attachment.id)) continue;
@@ -180,7 +180,7 @@ export class Attachments implements ContainerAttachments {
     const user = users.get(addressKey(attachment));
     if (user === undefined) {
       // Release the Engine's network first, because the network's bridge disappears with the node's last address in it.
-      await this.#parts.engineNetworks.release(id, [engineNetworkName(networkId)]);
+      await this.#deps.engineNetworks.release(id, [engineNetworkName(networkId)]);
       await store.remove(id);
     } else if (
       stored?.id !== user.id ||
@@ -189,13 +189,13 @@ export class Attachments implements ContainerAttachments {
     ) {
       await store.update(id, user);
       // From now on the container keeps the network in the Engine.
-      await this.#parts.engineNetworks.release(id, []);
+      await this.#deps.engineNetworks.release(id, []);
     }
   }
 
   /** Reconciles after each event that may concern an attached container, and after each gap in the events. */
   async #watch(): Promise<void> {
-    const { engine, clock } = this.#parts;
+    const { engine, clock } = this.#deps;
     const { signal } = this.#closed;
     while (!signal.aborted) {
       try {
@@ -223,7 +223,7 @@ export class Attachments implements ContainerAttachments {
     // The Engine sends these events before its list has the change. Inspecting the container waits for that.
     if (isOfNetwork) {
       const options = { signal: this.#closed.signal };
-      await this.#parts.engine.call("GET", `${pathOf(id)}/json`, options).catch(() => undefined);
+      await this.#deps.engine.call("GET", `${pathOf(id)}/json`, options).catch(() => undefined);
     }
     await this.synchronise();
   }
@@ -234,7 +234,9 @@ function throwIfAny(failures: readonly string[]): void {
 }
 
 /** Indexes containers by address. If several share one, a running container wins. */
-function usersByAddress(containers: readonly PlainContainer[]): Map<string, AttachedContainer> {
+function containersByAddress(
+  containers: readonly PlainContainer[],
+): Map<string, AttachedContainer> {
   const users = new Map<string, AttachedContainer>();
   for (const { endpoints, id, name, isStopped } of containers)
     for (const key of endpoints.map(addressKey))

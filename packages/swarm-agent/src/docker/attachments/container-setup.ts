@@ -5,7 +5,7 @@ import { ENGINE_RESOLVER } from "../../execution/resolver-file.ts";
 import { runProgram } from "../../system/run-program.ts";
 import { pathOf } from "../engine/containers.ts";
 import { CONTAINER_NETWORK_COMMAND_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { ownServersOf } from "./container-dns.ts";
 import type { ContainerEndpoint, PlainContainer } from "./list-attached.ts";
 import type { AttachmentOptions } from "./types.ts";
@@ -25,13 +25,13 @@ interface Connections {
 
 /** Configures, inside running containers, what `docker network connect` cannot: the DNS server, and on some Engines the MAC address. This must be repeated after each container start. */
 export class ContainerSetup {
-  readonly #parts: Pick<ExecutorParts, "engine">;
+  readonly #deps: Pick<DockerDependencies, "engine">;
   readonly #host: Host;
   /** What each container was last set up for, by container id. */
   #done = new Map<string, string>();
 
-  constructor(parts: Pick<ExecutorParts, "engine">, host: Host) {
-    this.#parts = parts;
+  constructor(deps: Pick<DockerDependencies, "engine">, host: Host) {
+    this.#deps = deps;
     this.#host = host;
   }
 
@@ -62,7 +62,7 @@ export class ContainerSetup {
 
   async #setUp(id: string, connections: Connections): Promise<void> {
     const { endpoints, gateways, isFirst, hasLocalNames } = connections;
-    const details = await this.#parts.engine.call("GET", `${pathOf(id)}/json`);
+    const details = await this.#deps.engine.call("GET", `${pathOf(id)}/json`);
     const pid = numberAt(details, "State", "Pid");
     if (pid === 0) return;
     const servers = ownServersOf(details, gateways);

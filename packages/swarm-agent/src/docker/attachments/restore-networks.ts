@@ -3,11 +3,11 @@ import { listAt, textAt } from "../../base/json.ts";
 import { textOf } from "../../errors.ts";
 import { endpointsOf } from "../container/endpoints.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import type { ContainerEndpoint, PlainContainer } from "./list-attached.ts";
 import type { AttachmentOptions } from "./types.ts";
 
-type Parts = Pick<ExecutorParts, "engine" | "engineNetworks">;
+type Dependencies = Pick<DockerDependencies, "engine" | "engineNetworks">;
 type Host = Pick<AttachmentOptions, "networkAt">;
 
 /**
@@ -15,7 +15,7 @@ type Host = Pick<AttachmentOptions, "networkAt">;
  * @returns What failed, for each container. @throws EngineError.
  */
 export async function restoreNetworks(
-  parts: Parts,
+  deps: Dependencies,
   host: Host,
   containers: readonly PlainContainer[],
 ): Promise<readonly string[]> {
@@ -25,14 +25,14 @@ export async function restoreNetworks(
       .map((endpoint) => ({ container, endpoint })),
   );
   if (idle.length === 0) return [];
-  const answer = await parts.engine.call("GET", "/networks");
+  const answer = await deps.engine.call("GET", "/networks");
   const ids = new Map(listAt(answer).map((each) => [textAt(each, "Name"), textAt(each, "Id")]));
   const failures: string[] = [];
   for (const { container, endpoint } of idle) {
     const id = ids.get(engineNetworkName(endpoint.networkId));
     // A container that has never run knows its network by name.
     if (id !== undefined && [id, ""].includes(endpoint.engineNetworkId)) continue;
-    await connect(parts, host, container.id, endpoint).catch((error: unknown) => {
+    await connect(deps, host, container.id, endpoint).catch((error: unknown) => {
       failures.push(`${container.name}: ${textOf(error)}`);
     });
   }
@@ -40,7 +40,7 @@ export async function restoreNetworks(
 }
 
 async function connect(
-  { engine, engineNetworks }: Parts,
+  { engine, engineNetworks }: Dependencies,
   host: Host,
   containerId: string,
   endpoint: ContainerEndpoint,

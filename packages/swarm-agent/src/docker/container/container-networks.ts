@@ -13,18 +13,18 @@ export function announceStart(preparation: Preparation, signal: AbortSignal): Pr
 
 /** Sets up the network namespace of a running container. */
 export async function configureNetworks(
-  { task, parts }: Preparation,
+  { task, deps }: Preparation,
   { pid }: Container,
 ): Promise<void> {
-  if (hasNetworks(task)) await parts.taskNetworks?.configure?.(task, `/proc/${pid}/ns/net`);
+  if (hasNetworks(task)) await deps.taskNetworks?.configure?.(task, `/proc/${pid}/ns/net`);
 }
 
 /** Resolves when the task gets no more new connections. */
 export async function leaveBalancing(preparation: Preparation, signal: AbortSignal): Promise<void> {
-  const { task, parts } = preparation;
+  const { task, deps } = preparation;
   const problem = "could not remove a task from load balancing; stopping it anyway";
   await notify(preparation, problem, signal, (networks) => networks.leave(task, { signal }));
-  if (task.relayNetworkIds !== undefined) await parts.relay?.leave(task, { signal });
+  if (task.relayNetworkIds !== undefined) await deps.relay?.leave(task, { signal });
 }
 
 /** The Engine's names of the task's networks. */
@@ -34,16 +34,16 @@ export function networkNamesOf({ addresses = [] }: Task): readonly string[] {
 
 /** Calls a hook of the host's task networks. Failures are only logged: the task can start and stop anyway. */
 async function notify(
-  { task, parts }: Preparation,
+  { task, deps }: Preparation,
   problem: string,
   signal: AbortSignal,
-  tell: (networks: TaskNetworks) => Promise<void>,
+  callHook: (networks: TaskNetworks) => Promise<void>,
 ): Promise<void> {
-  if (parts.taskNetworks === undefined || !hasNetworks(task)) return;
+  if (deps.taskNetworks === undefined || !hasNetworks(task)) return;
   try {
-    await tell(parts.taskNetworks);
+    await callHook(deps.taskNetworks);
   } catch (error) {
     signal.throwIfAborted();
-    parts.logger.warn(problem, { taskId: task.id, error: textOf(error) });
+    deps.logger.warn(problem, { taskId: task.id, error: textOf(error) });
   }
 }

@@ -7,22 +7,22 @@ import { KILL_TIMEOUT_MS } from "../../limits.ts";
 import { kill } from "../../system/processes.ts";
 import type { Container } from "../engine/container.ts";
 import { JOB_EXIT_WAIT_MS, INSPECT_RETRY_MS, STOPPED_POLL_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import type { ContainerPid } from "../processes/local-processes.ts";
-import { endedUnseen } from "./exit.ts";
+import { exitUnobservedError } from "./exit.ts";
 
-type Parts = Pick<ExecutorParts, "processes" | "exits" | "clock">;
+type Dependencies = Pick<DockerDependencies, "processes" | "exits" | "clock">;
 
 /** The main process of a container. While the Engine is unreachable, the agent monitors and stops it directly. */
 export class ContainerProcess {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   #known: ContainerPid | undefined;
   /** Whether the process was visible on this machine while the Engine reported it as running. `undefined`: only an earlier agent has seen it. */
   #wasFound: boolean | undefined;
 
   /** @param recorded What an earlier agent has seen. */
-  constructor(parts: Parts, recorded: ContainerStatus | undefined) {
-    this.#parts = parts;
+  constructor(deps: Dependencies, recorded: ContainerStatus | undefined) {
+    this.#deps = deps;
     if (recorded !== undefined && recorded.pid > 0) this.#known = recorded;
   }
 
@@ -32,14 +32,14 @@ export class ContainerProcess {
   }
 
   /** Records the container's pid. Call it with each inspection result. */
-  async note({ id: containerId, pid }: Container): Promise<void> {
+  async recordPid({ id: containerId, pid }: Container): Promise<void> {
     if (pid <= 0 || (pid === this.pid && this.#wasFound !== undefined)) return;
     this.#known = { containerId, pid };
-    this.#wasFound = await this.#parts.processes.isAlive(this.#known).catch(() => false);
+    this.#wasFound = await this.#deps.processes.isAlive(this.#known).catch(() => false);
   }
 
   async state(): Promise<"running" | "ended" | "unknown"> {
-    const { processes } = this.#parts;
+    const { processes } = this.#deps;
     if (this.#known === undefined) return "unknown";
     const isAlive = await processes.isAlive(this.#known).catch(() => undefined);
     if (isAlive !== false) return isAlive === true ? "running" : "unknown";
@@ -54,7 +54,7 @@ export class ContainerProcess {
     void this.state().then((state) => {
       if (isOver || state === "unknown") return;
       if (state === "ended") onExit();
-      else unwatch = this.#parts.exits.watch(this.pid, onExit);
+      else unwatch = this.#deps.exits.watch(this.pid, onExit);
     });
     return () => {
       isOver = true;
@@ -68,24 +68,26 @@ export class ContainerProcess {
     let endedAtMs: number | undefined;
     return async () => {
       const hasEnded = (await this.state()) === "ended";
-      const nowMs = monotonicMs(this.#parts.clock);
+      const nowMs = monotonicMs(this.#deps.clock);
       endedAtMs = hasEnded ? (endedAtMs ?? nowMs) : undefined;
-      if (endedAtMs !== undefined && nowMs - endedAtMs >= waitMs) throw endedUnseen();
+      if (endedAtMs !== undefined && nowMs - endedAtMs >= waitMs) throw exitUnobservedError();
     };
   }
 
   /** Sends the stop signal, and SIGKILL after the grace period. Resolves with whether the process is known to have ended. */
   async stop(stopSignal: string, graceMs: number, signal: AbortSignal): Promise<boolean> {
-    return (await this.#end(signalNumber(stopSignal), graceMs, signal)) || this.kill(signal);
+    return (
+      (await this.#signalAndWait(signalNumber(stopSignal), graceMs, signal)) || this.kill(signal)
+    );
   }
 
   /** Kills the main process. The kernel then kills the container's other processes; with `hostPid`, the containerd shim does. */
   kill(signal: AbortSignal): Promise<boolean> {
-    return this.#end(constants.signals.SIGKILL, KILL_TIMEOUT_MS, signal);
+    return this.#signalAndWait(constants.signals.SIGKILL, KILL_TIMEOUT_MS, signal);
   }
 
-  async #end(number: number, waitMs: number, signal: AbortSignal): Promise<boolean> {
-    const { clock } = this.#parts;
+  async #signalAndWait(number: number, waitMs: number, signal: AbortSignal): Promise<boolean> {
+    const { clock } = this.#deps;
     let state = await this.state();
     try {
       if (state === "running") kill(this.pid, number);

@@ -6,7 +6,7 @@ import { inspectContainer } from "../engine/containers.ts";
 import { EngineError, isEngineUnreachable } from "../engine/errors.ts";
 import type { ContainerChange } from "../engine/watch.ts";
 import { INSPECT_RETRY_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { stoppedFromOutside } from "./exit.ts";
 import { hasExitedUnsignalled } from "./exit-cause.ts";
 
@@ -14,7 +14,7 @@ import { hasExitedUnsignalled } from "./exit-cause.ts";
 const FOUND_DEAD_EXIT_CODE = 255;
 
 export interface ContainerWatchOptions extends Pick<
-  ExecutorParts,
+  DockerDependencies,
   "engine" | "watch" | "clock" | "bootedAtMs" | "pauses"
 > {
   readonly taskId: string;
@@ -37,22 +37,22 @@ export class ContainerWatch {
   /** Start times of the consecutive failed health checks, excluding those that overlapped a pause. */
   readonly #failures = new Set<number>();
   /** Whether the Engine calls the container unhealthy only because of pauses. It sends no event for further failures. */
-  #isExcused = false;
+  #isUnhealthyFromPauses = false;
 
   constructor(options: ContainerWatchOptions) {
     this.#options = options;
-    this.#unfollow = options.watch.follow(options.taskId, (change) => this.#take(change));
+    this.#unfollow = options.watch.follow(options.taskId, (change) => this.#handleChange(change));
   }
 
   /**
    * Resolves with the container when `isWanted` returns true for it; `undefined` means that it does not exist or the
    * watch was closed. While the Engine does not respond, keeps waiting: the container may still run. It then calls
-   * `whileAway` repeatedly, which may end the wait with an error.
+   * `whileUnreachable` repeatedly, which may end the wait with an error.
    */
   async until(
     isWanted: (container: Container | undefined) => boolean,
     signal: AbortSignal,
-    whileAway?: () => Promise<void>,
+    whileUnreachable?: () => Promise<void>,
   ): Promise<Container | undefined> {
     for (;;) {
       signal.throwIfAborted();
@@ -61,10 +61,10 @@ export class ContainerWatch {
       this.#waiting.add(changed);
       const release = forwardAbort(signal, changed);
       try {
-        const container = await this.#look(signal);
+        const container = await this.#inspect(signal);
         if (typeof container !== "string" && isWanted(container)) return container;
-        if (container === "away") await whileAway?.();
-        if (typeof container === "string" || this.#isExcused) {
+        if (container === "away") await whileUnreachable?.();
+        if (typeof container === "string" || this.#isUnhealthyFromPauses) {
           await sleep(this.#options.clock, INSPECT_RETRY_MS, changed.signal);
         } else await untilAborted(changed.signal);
       } finally {
@@ -116,7 +116,7 @@ export class ContainerWatch {
     this.#wake();
   }
 
-  #take(change: ContainerChange): void {
+  #handleChange(change: ContainerChange): void {
     if (change.type === "signalled") this.#wasSignalled = true;
     if (change.type === "died") this.#exitCode = change.exitCode;
     this.#wake();
@@ -126,7 +126,7 @@ export class ContainerWatch {
     for (const waiting of this.#waiting) waiting.abort();
   }
 
-  async #look(signal: AbortSignal): Promise<Container | "away" | "unknown" | undefined> {
+  async #inspect(signal: AbortSignal): Promise<Container | "away" | "unknown" | undefined> {
     const { engine, name, watch } = this.#options;
     if (watch.problem() !== undefined) return this.#stateFromEvents();
     try {
@@ -136,8 +136,8 @@ export class ContainerWatch {
         // It was restarted, so the events are those of an earlier run.
         if (container.pid !== (this.#lastRunning ?? container).pid) this.#exitCode = undefined;
         this.#lastRunning = container;
-        this.#isExcused = this.#failsByPauses(container);
-        return this.#isExcused ? { ...container, health: "starting" } : container;
+        this.#isUnhealthyFromPauses = this.#failsByPauses(container);
+        return this.#isUnhealthyFromPauses ? { ...container, health: "starting" } : container;
       }
       if (container === undefined || container.status === "created") return container;
       // Inspect again, to find out whether the Engine's shutdown stopped the container: in that case it refuses the second request.

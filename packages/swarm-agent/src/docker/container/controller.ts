@@ -51,10 +51,10 @@ import { ContainerWatch } from "./container-watch.ts";
 import { graceSecondsOf } from "./create-body.ts";
 import { assertOwn } from "./create-container.ts";
 import { previousNameOf } from "./ended-containers.ts";
-import { disconnected, exitOf, gone, socketLost } from "./exit.ts";
+import { disconnected, exitOf, containerRemovedError, socketLost } from "./exit.ts";
 import { waitForHealthCheck } from "./initial-health-check.ts";
 import { publishedPorts } from "./host-config.ts";
-import { lacksNameFile, provideWithNameFiles } from "./resolver-files.ts";
+import { lacksResolverFile, createWithResolverFiles } from "./resolver-files.ts";
 import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
@@ -76,9 +76,9 @@ export class ContainerController implements Controller {
   constructor(preparation: Preparation) {
     this.#preparation = preparation;
     this.#name = taskNameOf(preparation.task);
-    this.#process = new ContainerProcess(preparation.parts, preparation.task.status.container);
+    this.#process = new ContainerProcess(preparation.deps, preparation.task.status.container);
     this.#connectedPid = this.#process.pid;
-    preparation.parts.bundles.hold(preparation.task);
+    preparation.deps.bundles.hold(preparation.task);
   }
 
   async prepare(options: StepOptions): Promise<void> {
@@ -91,7 +91,7 @@ export class ContainerController implements Controller {
         this.#reportVolumes(await this.#inspect(options.signal), options);
     } catch (error) {
       options.signal.throwIfAborted();
-      if (isDiskFull(error)) await pruneIfWanted(this.#preparation.parts);
+      if (isDiskFull(error)) await pruneIfWanted(this.#preparation.deps);
       throw toStepError(error, "start-failed", "");
     }
   }
@@ -103,7 +103,7 @@ export class ContainerController implements Controller {
       await this.#start(options).catch(async (error: unknown) => {
         if (!isPruned(error)) throw error;
         // The container may have the id of a network that is gone.
-        await removeContainer(this.#preparation.parts.engine, this.#name);
+        await removeContainer(this.#preparation.deps.engine, this.#name);
         await this.#start(options);
       });
     } catch (error) {
@@ -126,9 +126,9 @@ export class ContainerController implements Controller {
 
   async wait(options: StepOptions): Promise<TaskExit> {
     this.#assertUsable();
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     const watched = { task, container: () => this.#container, signal: options.signal };
-    const exit = await parts.sockets.whileWorking(watched, (signal) =>
+    const exit = await deps.sockets.whileWorking(watched, (signal) =>
       this.#untilEnded({ ...options, signal }),
     );
     if (exit !== undefined) return exit;
@@ -143,15 +143,15 @@ export class ContainerController implements Controller {
   }: Parameters<Controller["shutdown"]>[0]): Promise<void> {
     onServing?.(false);
     this.#wasStopping = true;
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     const graceSeconds = graceSecondsOf(task.spec.container);
     await orAborted(this.#change, signal);
     try {
       const container = await this.#inspect(signal);
       if (container?.isRunning === true) {
         await leaveBalancing({ ...this.#preparation, task: { ...task, stopCause } }, signal);
-        await parts.pauses.whileStopping(container.id, () =>
-          stopContainer(parts.engine, this.#name, { signal, graceSeconds }),
+        await deps.pauses.whileStopping(container.id, () =>
+          stopContainer(deps.engine, this.#name, { signal, graceSeconds }),
         );
         await this.#inspect(signal);
       }
@@ -167,7 +167,7 @@ export class ContainerController implements Controller {
   async terminate(): Promise<void> {
     await this.#change;
     try {
-      await killContainer(this.#preparation.parts.engine, this.#name);
+      await killContainer(this.#preparation.deps.engine, this.#name);
     } catch (error) {
       const { signal } = new AbortController();
       const isKilled = isEngineUnreachable(error) && (await this.#process.kill(signal));
@@ -178,22 +178,22 @@ export class ContainerController implements Controller {
 
   async remove(options?: { readonly keepsVolumes?: boolean | undefined }): Promise<void> {
     if (this.#removed) return;
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     await this.#change;
     try {
-      const container = await inspectContainer(parts.engine, this.#name);
+      const container = await inspectContainer(deps.engine, this.#name);
       if (container?.labels.get(TASK_LABEL) === task.id) {
-        await removeContainer(parts.engine, this.#name, options);
+        await removeContainer(deps.engine, this.#name, options);
       }
-      await removeContainer(parts.engine, previousNameOf(task), options);
+      await removeContainer(deps.engine, previousNameOf(task), options);
       // A user or an earlier agent may have removed the container.
-      await parts.engineNetworks.release(task.id, container?.networks ?? networkNamesOf(task));
+      await deps.engineNetworks.release(task.id, container?.networks ?? networkNamesOf(task));
     } catch (error) {
       throw toStepError(error, "stop-failed", "removing container failed: ");
     }
     await releaseSubpaths(task.id);
-    await parts.files.remove(task.id);
-    await parts.bundles.release(task.id);
+    await deps.files.remove(task.id);
+    await deps.bundles.release(task.id);
     this.#removed = true;
     await this.release();
   }
@@ -219,38 +219,38 @@ export class ContainerController implements Controller {
 
   logs(options: LogOptions): AsyncIterable<LogLine> {
     this.#assertUsable();
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     const names = { name: this.#name, previousName: previousNameOf(task) };
-    return readContainerLog({ ...names, engine: parts.engine, watch: this.#openWatch(), options });
+    return readContainerLog({ ...names, engine: deps.engine, watch: this.#openWatch(), options });
   }
 
   logFiles(options: StepOptions): ReturnType<typeof openLogFiles> {
-    const { task, parts } = this.#preparation;
-    return openLogFiles(parts.engine, [previousNameOf(task), this.#name], options);
+    const { task, deps } = this.#preparation;
+    return openLogFiles(deps.engine, [previousNameOf(task), this.#name], options);
   }
 
   previousLogs(options: LogOptions): AsyncIterable<LogLine> {
-    const { task, parts } = this.#preparation;
-    return readPrevious({ previousName: previousNameOf(task), engine: parts.engine, options });
+    const { task, deps } = this.#preparation;
+    return readPrevious({ previousName: previousNameOf(task), engine: deps.engine, options });
   }
 
   async access({ signal }: StepOptions): Promise<TaskAccess> {
     const { createContainerAccess } = await import("../access/container-access.ts");
-    const { engine, clock, pauses } = this.#preparation.parts;
+    const { engine, clock, pauses } = this.#preparation.deps;
     return createContainerAccess({ engine, clock, pauses, name: this.#name, signal });
   }
 
   usage(options: StepOptions): Promise<UsageReading | undefined> {
-    return readContainerUsage(this.#preparation.parts.engine, this.#name, options);
+    return readContainerUsage(this.#preparation.deps.engine, this.#name, options);
   }
 
   /** @throws EngineError, ExecutorError. */
   async #create(options: StepOptions & { readonly hasImage: boolean }): Promise<void> {
-    const { parts } = this.#preparation;
+    const { deps } = this.#preparation;
     const plan = await planContainer(this.#preparation, options);
     await this.#alter(options.signal, async () => {
-      await parts.engineNetworks.hold(plan.task.id, plan.networks);
-      await provideWithNameFiles(parts, plan);
+      await deps.engineNetworks.hold(plan.task.id, plan.networks);
+      await createWithResolverFiles(deps, plan);
     });
   }
 
@@ -259,31 +259,32 @@ export class ContainerController implements Controller {
    * @throws EngineError, ExecutorError.
    */
   async #start(options: StepOptions): Promise<void> {
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     const container = await this.#inspect(options.signal);
     if (container === undefined) {
-      if (this.#process.pid > 0) throw gone();
+      if (this.#process.pid > 0) throw containerRemovedError();
       await this.#create({ ...options, hasImage: false });
     } else if (container.status !== "created") return;
     // An earlier attempt to start the container failed.
     else if (container.exitCode !== 0) throw new EngineError(400, container.error);
-    else if (lacksNameFile(container, task.id)) await this.#create({ ...options, hasImage: true });
+    else if (lacksResolverFile(container, task.id))
+      await this.#create({ ...options, hasImage: true });
     await writeFiles(this.#preparation, options);
-    await provideSubpaths(parts, task);
-    await parts.sockets.provide(task);
-    await this.#alter(options.signal, () => startContainer(parts.engine, this.#name));
+    await provideSubpaths(deps, task);
+    await deps.sockets.provide(task);
+    await this.#alter(options.signal, () => startContainer(deps.engine, this.#name));
   }
 
   async #untilEnded(options: StepOptions): Promise<TaskExit> {
     const { task } = this.#preparation;
     const names = networkNamesOf(task);
-    const lostBy = ({ networks }: Container): string | undefined =>
+    const findLostNetwork = ({ networks }: Container): string | undefined =>
       names.find((name) => !networks.includes(name));
     const needsAction = (container: Container): boolean =>
       !container.isRunning ||
       container.health === "unhealthy" ||
       (container.pid > 0 &&
-        (container.pid !== this.#connectedPid || lostBy(container) !== undefined));
+        (container.pid !== this.#connectedPid || findLostNetwork(container) !== undefined));
     const isOver = (container: Container): boolean => {
       this.#reportVolumes(container, options);
       if (needsAction(container)) return true;
@@ -294,8 +295,10 @@ export class ContainerController implements Controller {
     };
     for (;;) {
       const unwatch = this.#process.watchExit(task, () => options.onServing?.(false));
-      const whileAway = this.#process.failIfEnded(task);
-      const container = await this.#until(isOver, options.signal, whileAway).finally(unwatch);
+      const whileUnreachable = this.#process.failIfEnded(task);
+      const container = await this.#until(isOver, options.signal, whileUnreachable).finally(
+        unwatch,
+      );
       if (!container.isRunning) {
         await this.#removeFiles();
         if (mayComplete(task.service))
@@ -303,7 +306,7 @@ export class ContainerController implements Controller {
         return exitOf(container);
       }
       if (container.health === "unhealthy") throw await this.#stopUnhealthy(container, options);
-      const lost = lostBy(container);
+      const lost = findLostNetwork(container);
       if (lost !== undefined) {
         await this.shutdown(options);
         throw disconnected(lost);
@@ -314,9 +317,9 @@ export class ContainerController implements Controller {
   }
 
   #reportVolumes(container: Container | undefined, { onVolumes }: StepOptions): void {
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     if (container !== undefined && container.volumes.length > 0)
-      onVolumes?.(unnamedVolumesOf(task, parts.node, container));
+      onVolumes?.(unnamedVolumesOf(task, deps.node, container));
   }
 
   /** Stops the container without the Engine. Resolves with whether that has worked. */
@@ -344,8 +347,8 @@ export class ContainerController implements Controller {
   }
 
   async #inspect(signal: AbortSignal): Promise<Container | undefined> {
-    const { task, parts } = this.#preparation;
-    const container = await inspectContainer(parts.engine, this.#name, { signal });
+    const { task, deps } = this.#preparation;
+    const container = await inspectContainer(deps.engine, this.#name, { signal });
     if (container !== undefined) assertOwn(container, task.id);
     await this.#remember(container);
     return container;
@@ -354,7 +357,7 @@ export class ContainerController implements Controller {
   async #until(
     isWanted: (container: Container) => boolean,
     signal: AbortSignal,
-    whileAway: () => Promise<void>,
+    whileUnreachable: () => Promise<void>,
   ): Promise<Container> {
     const watch = this.#openWatch();
     const isAnswer = (found: Container | undefined): boolean => {
@@ -362,9 +365,9 @@ export class ContainerController implements Controller {
       void this.#remember(found);
       return false;
     };
-    const container = await watch.until(isAnswer, signal, whileAway);
+    const container = await watch.until(isAnswer, signal, whileUnreachable);
     await this.#remember(container);
-    if (container === undefined) throw gone();
+    if (container === undefined) throw containerRemovedError();
     const cause = watch.interruptionOf(container);
     if (cause !== undefined) throw interrupted(cause);
     if (await watch.wasFoundDead(container, signal)) throw interrupted("the Docker Engine");
@@ -372,15 +375,15 @@ export class ContainerController implements Controller {
   }
 
   #openWatch(): ContainerWatch {
-    const { task, parts } = this.#preparation;
-    this.#watch ??= new ContainerWatch({ ...parts, taskId: task.id, name: this.#name });
+    const { task, deps } = this.#preparation;
+    this.#watch ??= new ContainerWatch({ ...deps, taskId: task.id, name: this.#name });
     return this.#watch;
   }
 
   async #remember(container: Container | undefined): Promise<void> {
     if (container === undefined) return;
     this.#container = container;
-    await this.#process.note(container);
+    await this.#process.recordPid(container);
   }
 
   async #stopUnhealthy(container: Container, options: StepOptions): Promise<ExecutorError> {
@@ -402,11 +405,11 @@ export class ContainerController implements Controller {
 
   /** Deletes the task's secrets and configs. This happens when the task ends, since its removal may be days later. */
   async #removeFiles(): Promise<void> {
-    const { task, parts } = this.#preparation;
+    const { task, deps } = this.#preparation;
     // The removal of the task tries again, and reports a failure.
     await releaseSubpaths(task.id).catch(() => undefined);
-    await parts.files.remove(task.id).catch((error: unknown) => {
-      parts.logger.warn("could not delete the secrets and configs of an ended task", {
+    await deps.files.remove(task.id).catch((error: unknown) => {
+      deps.logger.warn("could not delete the secrets and configs of an ended task", {
         taskId: task.id,
         error: textOf(error),
       });

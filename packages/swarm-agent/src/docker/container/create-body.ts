@@ -5,7 +5,7 @@ import { expanderOf, taskNameOf } from "../../base/templates.ts";
 import { checkOf } from "../../execution/health-rules.ts";
 import { resourceVariables } from "../../execution/resource-variables.ts";
 import { GRACE_PERIOD_MS_MAX } from "../../limits.ts";
-import { inOrder } from "../../task-networks.ts";
+import { sortInternalLast } from "../../task-networks.ts";
 import { engineImageName } from "../images/stored-images.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import { endpointsAtCreation, endpointsOf } from "./endpoints.ts";
@@ -47,7 +47,7 @@ export function createBodyOf(plan: ContainerPlan): object {
 }
 
 function networkingOf({ task, networks, apiMinor }: ContainerPlan): object {
-  const [first] = inOrder(networks);
+  const [first] = sortInternalLast(networks);
   if (first === undefined) return {};
   const endpoints = endpointsOf(networks, apiMinor, task.spec.networks)
     .slice(0, endpointsAtCreation(apiMinor))

@@ -12,12 +12,12 @@ import {
 import { toStepError } from "../engine/errors.ts";
 import { NODE_LABEL, TASK_LABEL } from "../labels.ts";
 import { STRAY_GRACE_SECONDS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { assertOwn } from "./create-container.ts";
 
 /** Returns a function that stops a finished task's container if it is running. A user may have started it, or a hung Engine may have executed an abandoned start request. It would otherwise run beside its replacement, with an address that has been released. */
 export function createStrayContainerStopper(
-  { engine, logger }: Pick<ExecutorParts, "engine" | "logger">,
+  { engine, logger }: Pick<DockerDependencies, "engine" | "logger">,
   nodeId: string,
 ): (taskId: string) => Promise<void> {
   const stopping = new Set<string>();

@@ -1,6 +1,6 @@
 import type { NetworkReference } from "@waggle/swarm-state";
 import { macOf } from "@waggle/swarm-state/internal";
-import { inOrder, type TaskNetwork } from "../../task-networks.ts";
+import { sortInternalLast, type TaskNetwork } from "../../task-networks.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
 
 /** The connection of a container to one network of the Engine. */
@@ -15,7 +15,7 @@ export function endpointsOf(
   apiMinor: number,
   references: readonly NetworkReference[] = [],
 ): readonly Endpoint[] {
-  return inOrder(networks).map(({ networkId, address, ipv6 }, index) => ({
+  return sortInternalLast(networks).map(({ networkId, address, ipv6 }, index) => ({
     network: engineNetworkName(networkId),
     config: {
       IPAMConfig: { IPv4Address: address, ...(ipv6 && { IPv6Address: ipv6.address }) },

@@ -19,11 +19,11 @@ export function stoppedFromOutside(): ExecutorError {
   return new ExecutorError("interrupted", "the container was stopped from outside the swarm");
 }
 
-export function gone(): ExecutorError {
+export function containerRemovedError(): ExecutorError {
   return new ExecutorError("exit-unknown", "the container was removed from outside the swarm");
 }
 
-export function endedUnseen(): ExecutorError {
+export function exitUnobservedError(): ExecutorError {
   return new ExecutorError(
     "exit-unknown",
     "the container ended while the Docker Engine did not answer, so its exit code is unknown",

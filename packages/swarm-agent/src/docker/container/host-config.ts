@@ -2,7 +2,7 @@ import type { Mount, PortConfig, Privileges, Task } from "@waggle/swarm-state";
 import { firstTerminalSize, followsCompose } from "@waggle/swarm-state/internal";
 import type { TemplateNode } from "../../base/templates.ts";
 import { oomScoreOf } from "../../execution/oom-score.ts";
-import { inOrder, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
+import { sortInternalLast, type LocalPort, type TaskNetwork } from "../../task-networks.ts";
 import type { Container } from "../engine/container.ts";
 import type { MountedFile } from "../files/task-files.ts";
 import { engineNetworkName } from "../networks/engine-networks.ts";
@@ -99,7 +99,7 @@ function softLimitOf({ service, spec: { limits, reservations } }: Task): object 
 }
 
 function networkModeOf({ task, networks }: ContainerPlan): string {
-  const [first] = inOrder(networks);
+  const [first] = sortInternalLast(networks);
   if (first !== undefined) return engineNetworkName(first.networkId);
   return task.spec.container.engineNetwork ?? "default";
 }
@@ -107,7 +107,7 @@ function networkModeOf({ task, networks }: ContainerPlan): string {
 /** The DNS servers of one network come first. They resolve the service names of all networks of the task. */
 function dnsOf({ task, networks }: ContainerPlan): object {
   const { servers = [], search = [], options = [] } = task.spec.container.dns ?? {};
-  const own = inOrder(networks)[0]?.dnsServers ?? [];
+  const own = sortInternalLast(networks)[0]?.dnsServers ?? [];
   return { Dns: [...own, ...servers], DnsSearch: search, DnsOptions: options };
 }
 

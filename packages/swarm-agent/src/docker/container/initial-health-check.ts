@@ -16,11 +16,11 @@ import type { Preparation } from "./prepare.ts";
 interface WatchedContainer {
   /** The last known state. */
   readonly latest: () => Container | undefined;
-  /** Resolves when `isWanted` holds. Calls `whileAway` while the Engine does not respond. */
+  /** Resolves when `isWanted` holds. Calls `whileUnreachable` while the Engine does not respond. */
   readonly until: (
     isWanted: (container: Container) => boolean,
     signal: AbortSignal,
-    whileAway: () => Promise<void>,
+    whileUnreachable: () => Promise<void>,
   ) => Promise<Container>;
 }
 
@@ -30,19 +30,23 @@ export async function waitForHealthCheck(
   { latest, until }: WatchedContainer,
   options: StepOptions,
 ): Promise<Container> {
-  const { task, parts } = preparation;
-  const { clock, watch } = parts;
-  const whileAway = (): Promise<void> =>
+  const { task, deps } = preparation;
+  const { clock, watch } = deps;
+  const whileUnreachable = (): Promise<void> =>
     Promise.reject(
       new ExecutorError("temporary", watch.problem() ?? "the Docker Engine does not answer"),
     );
   const leaving =
     (...states: readonly Container["health"][]) =>
     (signal: AbortSignal): Promise<Container> =>
-      until(({ isRunning, health }) => !isRunning || !states.includes(health), signal, whileAway);
+      until(
+        ({ isRunning, health }) => !isRunning || !states.includes(health),
+        signal,
+        whileUnreachable,
+      );
   const report = (): void => options.onProgress?.("waiting for the health check");
   if (followsCompose(task.service)) {
-    const { health } = await until(() => true, options.signal, whileAway);
+    const { health } = await until(() => true, options.signal, whileUnreachable);
     // The services that depend on this one wait for the first report.
     if (health === "starting") report();
   }
@@ -70,13 +74,17 @@ function untilFirstResult(
   { latest, untilResult }: EngineChecks,
   step: AbortSignal,
 ): Promise<Container> {
-  const { task, parts } = preparation;
+  const { task, deps } = preparation;
   // With `start_interval`, the user has chosen how often the check runs.
   const hasOwnInterval = (task.spec.container.healthCheck?.startIntervalMs ?? 0) > 0;
   if (!followsCompose(task.service) || hasOwnInterval) return untilResult(step);
   return withScope(step, ({ signal }) => {
     const result = untilResult(signal);
-    const early = checkEarly(() => passes(preparation, latest(), signal), parts.clock, signal);
+    const early = checkEarly(
+      () => runHealthCheck(preparation, latest(), signal),
+      deps.clock,
+      signal,
+    );
     return Promise.race([
       result,
       early.then((hasPassed) => (hasPassed ? latest() : undefined) ?? result),
@@ -85,8 +93,8 @@ function untilFirstResult(
 }
 
 /** Runs the health check once. The Engine cannot kill a command, so this waits for a hanging check rather than starting a second one. */
-async function passes(
-  { task, parts: { engine, clock, pauses } }: Preparation,
+async function runHealthCheck(
+  { task, deps: { engine, clock, pauses } }: Preparation,
   container: Container | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -6,7 +6,7 @@ import type { LocalPort, TaskNetwork } from "../../task-networks.ts";
 import { withKeptVolumes, withVolumeOwner } from "../data/kept-volumes.ts";
 import { readEngineInfo } from "../engine/info.ts";
 import type { MountedFile } from "../files/task-files.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { provideSubpaths } from "../subpaths/subpaths.ts";
 import { checkRequiredVolumes } from "../volumes/required-volumes.ts";
 import type { ContainerPlan } from "./host-config.ts";
@@ -58,7 +58,7 @@ export function checkEngineVersion(task: Task, apiMinor: number): void {
 export interface Preparation {
   readonly task: Task;
   readonly context: TaskContext | undefined;
-  readonly parts: ExecutorParts;
+  readonly deps: DockerDependencies;
 }
 
 /** Prepares the image, networks and files of a container. @throws EngineError, ExecutorError. */
@@ -66,66 +66,66 @@ export async function planContainer(
   preparation: Preparation,
   options: StepOptions & { readonly hasImage: boolean },
 ): Promise<ContainerPlan> {
-  const { task, parts } = preparation;
-  const apiMinor = await parts.engine.apiMinor();
+  const { task, deps } = preparation;
+  const apiMinor = await deps.engine.apiMinor();
   checkEngineVersion(task, apiMinor);
-  if (!options.hasImage) await parts.images.provide(imageRequestOf(task), options);
-  const local = await parts.images.withLocalImage(task, options.signal);
-  const limited = await parts.logLimits.apply(local);
-  await checkRequiredVolumes(parts.engine, task, options.signal);
+  if (!options.hasImage) await deps.images.provide(imageRequestOf(task), options);
+  const local = await deps.images.withLocalImage(task, options.signal);
+  const limited = await deps.logLimits.apply(local);
+  await checkRequiredVolumes(deps.engine, task, options.signal);
   const networks = await joinNetworks(preparation, options);
   const files = await writeFiles(preparation, options);
   const localPorts = await reservePorts(preparation, options);
-  const kept = await withKeptVolumes(parts.engine, limited, parts.node, options.signal);
+  const kept = await withKeptVolumes(deps.engine, limited, deps.node, options.signal);
   const forEngine = await withoutNdots(
-    await parts.sockets.provide(
-      parts.bundles.withLocalMounts(await provideSubpaths(parts, withVolumeOwner(kept))),
+    await deps.sockets.provide(
+      deps.bundles.withLocalMounts(await provideSubpaths(deps, withVolumeOwner(kept))),
     ),
   );
   const relabels = await neededRelabels(preparation, options);
-  const { node, oomScoreBase } = parts;
+  const { node, oomScoreBase } = deps;
   return { task: forEngine, node, networks, localPorts, files, relabels, apiMinor, oomScoreBase };
 }
 
 /** Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
 export async function writeFiles(
-  { task, context, parts }: Preparation,
+  { task, context, deps }: Preparation,
   options: StepOptions,
 ): Promise<readonly MountedFile[]> {
   const { secrets = [], configs = [] } = task.spec.container;
-  await parts.bundles.provide(task.id, options);
-  const resolver = await writeResolverFile(task, parts.files);
+  await deps.bundles.provide(task.id, options);
+  const resolver = await writeResolverFile(task, deps.files);
   if (secrets.length + configs.length === 0) return resolver;
   const { rootUid, rootGid } =
-    parts.watch.info() ?? (await readEngineInfo(parts.engine, options.signal));
+    deps.watch.info() ?? (await readEngineInfo(deps.engine, options.signal));
   const contents = context?.files;
   return [
     ...resolver,
-    ...(await parts.files.write(task, { ...options, contents, rootUid, rootGid })),
+    ...(await deps.files.write(task, { ...options, contents, rootUid, rootGid })),
   ];
 }
 
 async function neededRelabels(
-  { task, parts }: Preparation,
+  { task, deps }: Preparation,
   { signal }: StepOptions,
 ): Promise<Relabels | undefined> {
   const relabels = await findRelabels(task);
   if (relabels.size === 0) return undefined;
-  const { hasSeLinux } = parts.watch.info() ?? (await readEngineInfo(parts.engine, signal));
+  const { hasSeLinux } = deps.watch.info() ?? (await readEngineInfo(deps.engine, signal));
   return hasSeLinux ? relabels : undefined;
 }
 
 async function joinNetworks(
-  { task, parts }: Preparation,
+  { task, deps }: Preparation,
   options: StepOptions,
 ): Promise<readonly TaskNetwork[]> {
   if (!hasNetworks(task)) return [];
-  if (parts.taskNetworks === undefined) throw withoutOverlay();
-  return parts.taskNetworks.join(task, options);
+  if (deps.taskNetworks === undefined) throw withoutOverlay();
+  return deps.taskNetworks.join(task, options);
 }
 
 async function reservePorts(
-  { task, parts: { relay } }: Preparation,
+  { task, deps: { relay } }: Preparation,
   options: StepOptions,
 ): Promise<readonly LocalPort[]> {
   if (task.relayNetworkIds === undefined) return [];

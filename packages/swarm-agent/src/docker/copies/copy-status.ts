@@ -17,10 +17,10 @@ export async function readCopyStatus(
 ): Promise<CopyStatus | undefined> {
   const text = await readFile(join(storeFolder, "note"), "utf8").catch(ignoreMissing);
   if (text === undefined) return undefined;
-  const note = JSON.parse(text) as CopyStatus;
-  return note.id === id ? note : undefined;
+  const status = JSON.parse(text) as CopyStatus;
+  return status.id === id ? status : undefined;
 }
 
-export function writeCopyStatus(storeFolder: string, note: CopyStatus): Promise<void> {
-  return writeFileAtomically(join(storeFolder, "note"), JSON.stringify(note));
+export function writeCopyStatus(storeFolder: string, status: CopyStatus): Promise<void> {
+  return writeFileAtomically(join(storeFolder, "note"), JSON.stringify(status));
 }

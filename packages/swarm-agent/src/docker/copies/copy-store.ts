@@ -78,7 +78,7 @@ export class CopyStore {
     renameSync(this.#path("incoming"), this.#path("complete"));
     await this.#apply();
     if (options.isThorough) await this.verify(summary);
-    const thinningError = await this.#thinOut(summary, options);
+    const thinningError = await this.#prune(summary, options);
     const { bytes, volumes } = summary;
     return { afterMs: end.afterMs, pauseMs: end.pauseMs, bytes, volumes, thinningError };
   }
@@ -104,7 +104,7 @@ export class CopyStore {
   }
 
   /** Prunes recovery points. Resolves to an error message on failure, which only leaves surplus points. */
-  async #thinOut(latest: CopySummary, { keepMs = 0 }: ReceiveOptions): Promise<string | undefined> {
+  async #prune(latest: CopySummary, { keepMs = 0 }: ReceiveOptions): Promise<string | undefined> {
     try {
       await prunePoints(this.folder, { latest, keepMs }, this.#progress);
       return undefined;

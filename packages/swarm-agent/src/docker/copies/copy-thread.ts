@@ -5,11 +5,11 @@ import { serializeError } from "@waggle/swarm-state/internal";
 import { scrubStore } from "./scrub.ts";
 import { COPY_KEEPALIVE_MS } from "./limits.ts";
 import { changesOfPoint } from "./points/rewind.ts";
-import { packed, unpacked } from "./records.ts";
+import { encodeWireRecords, decodeWireRecords } from "./records.ts";
 import { streamChanges, type SourceContainers } from "./sender.ts";
 import { receiveStore, recordsOfStore } from "./store-transfer.ts";
 import { CopyStore } from "./copy-store.ts";
-import type { CopyJobs, CopyThreadMessage, Start } from "./thread.ts";
+import type { CopyJobs, CopyThreadMessage, CopyThreadData } from "./thread.ts";
 import { unpackStore } from "./unpack.ts";
 
 const JOBS: CopyJobs = {
@@ -20,7 +20,7 @@ const JOBS: CopyJobs = {
   send: (request) => send(streamChanges(request, containers, progress)),
   receive: async (request) => {
     const store = await CopyStore.open(request.folder, progress);
-    return store.receive(unpacked(process.stdin), request);
+    return store.receive(decodeWireRecords(process.stdin), request);
   },
   copyHere: async (request) => {
     const store = await CopyStore.open(request.folder, progress);
@@ -36,15 +36,15 @@ const JOBS: CopyJobs = {
   },
   check: async ({ folder }) => scrubStore(await CopyStore.open(folder, progress), progress),
   sendStore: ({ folder }) => send(recordsOfStore(folder, progress)),
-  receiveStore: ({ folder }) => receiveStore(folder, unpacked(process.stdin), progress),
+  receiveStore: ({ folder }) => receiveStore(folder, decodeWireRecords(process.stdin), progress),
 };
 
 async function send(changes: AsyncIterable<object>): Promise<void> {
-  for await (const data of packed(changes))
+  for await (const data of encodeWireRecords(changes))
     await new Promise((resolve) => process.stdout.write(data, resolve));
 }
 
-const { name, request, stop } = workerData as Start;
+const { name, request, stop } = workerData as CopyThreadData;
 if (parentPort === null) throw new Error("this file runs only as a thread");
 const port = parentPort;
 const post = (message: CopyThreadMessage): void => port.postMessage(message);

@@ -26,7 +26,7 @@ import { ProgramError, runProgram } from "../../system/run-program.ts";
 import { listVolumes } from "../engine/volumes.ts";
 import { STORE_LABEL } from "../labels.ts";
 import { VOLUME_STAGE_KEPT_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 import type { FolderVolumes } from "../volumes/folder-volumes.ts";
 import { logFailure } from "../volumes/log-failure.ts";
@@ -41,17 +41,17 @@ import type { UnpackedVolume } from "./unpack.ts";
 
 /** Copies the volumes of a Docker Engine. Each copy store is itself kept in a volume. */
 export class EngineCopies {
-  readonly #parts: ExecutorParts;
+  readonly #deps: DockerDependencies;
   readonly #folders: FolderVolumes;
   readonly #volumes: StoreVolumes;
   readonly #locks = new StoreLocks();
   readonly #barriers = new CopyBarriers();
   #isUsable = false;
 
-  constructor(parts: ExecutorParts, folders: FolderVolumes) {
-    this.#parts = parts;
+  constructor(deps: DockerDependencies, folders: FolderVolumes) {
+    this.#deps = deps;
     this.#folders = folders;
-    this.#volumes = new StoreVolumes(parts.engine);
+    this.#volumes = new StoreVolumes(deps.engine);
   }
 
   /** Returns the copy operations. Aborting `signal` cancels all of them. */
@@ -73,7 +73,7 @@ export class EngineCopies {
       unpack: (storeId, stages, progress, options) =>
         this.#unpack(storeId, { ...options, stages }, progress, signal),
       loadImage: (request, progress) => this.#loadImage(request, progress, signal),
-      setAside: (name, options) => setAside(this.#parts.engine, name, options).catch(rethrow),
+      setAside: (name, options) => setAside(this.#deps.engine, name, options).catch(rethrow),
       remove: (storeId) => this.#remove(storeId, signal),
     };
   }
@@ -105,7 +105,7 @@ export class EngineCopies {
 
   /** Deletes the temporary stores that a crash has left. Never rejects. */
   async removeForgotten(): Promise<void> {
-    const { engine, logger } = this.#parts;
+    const { engine, logger } = this.#deps;
     const onError = logFailure(logger, "delete the temporary copies of interrupted moves");
     const stores = await listVolumes(engine, { label: `${STORE_LABEL}=temporary` }).catch(onError);
     for (const volume of stores ?? []) {
@@ -164,7 +164,7 @@ export class EngineCopies {
         receive(await this.#volumes.provide(request.storeId, request), lockSignal, askedAtNs),
     );
     if (thinningError !== undefined)
-      this.#parts.logger.warn("could not remove old points in time; the next copy tries again", {
+      this.#deps.logger.warn("could not remove old points in time; the next copy tries again", {
         storeId: request.storeId,
         error: thinningError,
       });
@@ -200,7 +200,7 @@ export class EngineCopies {
     signal: AbortSignal,
   ): Promise<void> {
     try {
-      await this.#parts.images.provide(request, { signal, onProgress });
+      await this.#deps.images.provide(request, { signal, onProgress });
     } catch (error) {
       const isFinal = isExecutorError(error) && error.code !== "temporary";
       throw new TaskAccessError(isFinal ? "failed" : "unavailable", textOf(error));
@@ -236,7 +236,7 @@ export class EngineCopies {
   }
 
   #openSource(request: CopyRequest, signal: AbortSignal): ReturnType<typeof openSource> {
-    return openSource(this.#parts, request, (at) => this.#barriers.wait(request, at, signal));
+    return openSource(this.#deps, request, (at) => this.#barriers.wait(request, at, signal));
   }
 
   /** Checks that this node can copy volumes, which needs the GNU tools. Another cp may truncate a file instead of setting its attributes. */

@@ -18,7 +18,7 @@ export interface FreeSpaceGuardOptions {
 /** Creates a guard that stops a copy from filling the disk that it shares with other volumes and the Raft log. Call the guard before each write. */
 export function createFreeSpaceGuard(
   folder: string,
-  { isTemporary, afterStep, reclaimSpace: makeRoom }: FreeSpaceGuardOptions,
+  { isTemporary, afterStep, reclaimSpace }: FreeSpaceGuardOptions,
 ): (bytes: number) => Promise<void> {
   let bytesUntilCheck = 0;
   return async (bytes) => {
@@ -28,7 +28,7 @@ export function createFreeSpaceGuard(
       const disk = await readDiskSpace(folder);
       const reserve = reserveOf(disk, isTemporary);
       bytesUntilCheck = Math.min(COPY_SYNC_BYTES, usableBytesOf(disk, reserve) - bytes);
-      if (bytesUntilCheck < 0 && (await makeRoom?.(-bytesUntilCheck)) !== true)
+      if (bytesUntilCheck < 0 && (await reclaimSpace?.(-bytesUntilCheck)) !== true)
         throw new TaskAccessError(
           "failed",
           `its disk is full: a copy leaves ${Math.round(reserve / 1e6)} MB and 5 % of the inodes free`,

@@ -34,7 +34,7 @@ interface IncomingState {
   readonly head: CopyHeader;
   readonly manifest: Manifest;
   /** The data files that already exist in the store. Writes to them are journalled, so that the previous copy stays intact. */
-  readonly present: ReadonlySet<number>;
+  readonly existingFiles: ReadonlySet<number>;
   /** The previous copy, if it becomes a recovery point. */
   readonly last: { readonly summary: CopySummary; readonly manifest: Manifest } | undefined;
 }
@@ -47,7 +47,7 @@ export class IncomingCopy {
   readonly #chain: DeltaChain;
   readonly #reserveSpace: (bytes: number) => Promise<void>;
   readonly #overwritten = new OverwrittenBlocks();
-  #begun: IncomingState | undefined;
+  #state: IncomingState | undefined;
   #end: End | undefined;
 
   constructor(store: Receiver, options: ReceiveOptions, progress: Progress) {
@@ -66,13 +66,13 @@ export class IncomingCopy {
     const { isTemporary, keepMs, name, origin, moment, nowMs = Date.now() } = this.#options;
     mkdirSync(this.#path("data"), { recursive: true, mode: 0o700 });
     await writeRecords(this.#path("journal"), this.#journal(changes));
-    const [begun, end] = [this.#begun, this.#end];
-    if (begun === undefined || end === undefined)
+    const [state, end] = [this.#state, this.#end];
+    if (state === undefined || end === undefined)
       throw new TaskAccessError("unavailable", "the copy is incomplete");
     if (!end.isWhole && !isTemporary)
       throw new TaskAccessError("failed", "the files changed during a copy without a pause");
 
-    const { head, manifest, last } = begun;
+    const { head, manifest, last } = state;
     const atMs = nowMs + end.afterMs;
     const storeMs = keepMs === undefined ? undefined : nextStoreMs(last?.summary, atMs, keepMs);
     const point = { atMs, storeMs, name, origin, moment };
@@ -80,7 +80,7 @@ export class IncomingCopy {
     await writeRecords(this.#path("manifest"), manifest.records(summary), this.#reserveSpace);
     // Applying the journal may grow the data files by up to its size.
     await this.#reserveSpace(statSync(this.#path("journal")).size);
-    await this.#saveLastCopy(begun);
+    await this.#saveLastCopy(state);
     return { summary, end };
   }
 
@@ -89,12 +89,12 @@ export class IncomingCopy {
     for await (const change of changes) {
       this.#progress();
       this.#end = change.type === "end" ? change : undefined;
-      if (change.type === "head") this.#begun ??= await this.#begin(change);
-      if (this.#begun !== undefined) addToManifest(this.#begun.manifest, change);
+      if (change.type === "head") this.#state ??= await this.#begin(change);
+      if (this.#state !== undefined) addToManifest(this.#state.manifest, change);
       if (change.type !== "blocks" && change.type !== "file") continue;
       await this.#reserveSpace(change.type === "file" ? EMPTY_FILE_BYTES : change.data.length);
-      if (this.#begun?.present.has(change.file) === true) {
-        if (this.#begun.last !== undefined) this.#overwritten.add(change);
+      if (this.#state?.existingFiles.has(change.file) === true) {
+        if (this.#state.last !== undefined) this.#overwritten.add(change);
         yield change;
       } else writeInto(this.#path("data"), change);
     }
@@ -108,8 +108,13 @@ export class IncomingCopy {
     if (head.base !== "" && head.base !== stored?.base)
       throw new TaskAccessError("unavailable", "the store has changed since this copy began");
     const manifest = head.base === "" ? new Manifest() : await this.#store.manifest(head.base);
-    const begun = { head, manifest, present: new Set(manifest.files.keys()), last: undefined };
-    if (keepMs === undefined || stored === undefined) return begun;
+    const state = {
+      head,
+      manifest,
+      existingFiles: new Set(manifest.files.keys()),
+      last: undefined,
+    };
+    if (keepMs === undefined || stored === undefined) return state;
     const lastManifest =
       head.base === ""
         ? await this.#store.manifest(stored.summary.id).catch(ignoreDamaged)
@@ -117,7 +122,7 @@ export class IncomingCopy {
     // Earlier releases wrote no time.
     const { atMs = statSync(join(this.#store.folder, "manifest")).mtimeMs } = stored.summary;
     const summary = { ...stored.summary, atMs };
-    return { ...begun, last: lastManifest && { summary, manifest: lastManifest } };
+    return { ...state, last: lastManifest && { summary, manifest: lastManifest } };
   }
 
   /** Writes the reverse delta that rebuilds the previous copy. If disk space is short, all recovery points are dropped, because a fresh copy matters more. */

@@ -29,7 +29,7 @@ export interface PauseGuardOptions {
   readonly all: readonly Freezer[];
   readonly maxMs: number;
   /** The pause lock, which the guard releases after thawing. */
-  readonly turn: PauseLock;
+  readonly lock: PauseLock;
   readonly clock: AgentClock;
 }
 
@@ -59,14 +59,14 @@ export class PauseGuard implements Pause {
   #result: Promise<PauseResult> | undefined;
 
   constructor(options: PauseGuardOptions) {
-    const { own, maxMs, turn, clock } = options;
+    const { own, maxMs, lock, clock } = options;
     this.#options = options;
     this.#limitMs = maxMs - Math.min(THAW_MARGIN_MS, maxMs / 4);
     this.#shell = startShell(own, this.#limitMs);
     this.#startMs = monotonicMs(clock);
     this.#timer = clock.setTimer(this.#limitMs, () => this.#timeUp.abort());
     this.#thawed = this.#untilThawed();
-    onAbort(turn.signal, () => void this.#thaw());
+    onAbort(lock.signal, () => void this.#thaw());
     onAbort(this.signal, () => void this.#thaw());
   }
 
@@ -110,7 +110,7 @@ export class PauseGuard implements Pause {
     if (untilExitMs >= this.#limitMs) this.#timeUp.abort();
     // The shell's children may have outlived it.
     this.#killShell();
-    const wereStillFrozen = await this.#options.turn.release();
+    const wereStillFrozen = await this.#options.lock.release();
     // A shell that has thawed them did so in time, even if this process learns of it late.
     return wereStillFrozen ? this.#elapsedMs() : Math.min(untilExitMs, this.#options.maxMs);
   }

@@ -7,32 +7,32 @@ import { ignoreCodes } from "../../system/files.ts";
 import { readProc } from "../../system/processes.ts";
 import { inspectContainer } from "../engine/containers.ts";
 import { FREEZE_POLL_MS } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { findFreezer } from "../pauses/freezer.ts";
 import type { Freezer } from "../pauses/pauses.ts";
 import { rethrow } from "../volumes/engine-calls.ts";
 import { type Pause, PauseGuard } from "./pause-guard.ts";
 
-type Parts = Pick<ExecutorParts, "engine" | "clock" | "pauses">;
+type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "pauses">;
 
 /**
  * Resolves when all containers are frozen. They run again within `maxMs`, even if this process dies, and as soon as one of them
  * is stopped. Waits for other pauses of these containers. @throws TaskAccessError, `unavailable` if one has just ended.
  */
 export async function pauseContainers(
-  parts: Parts,
+  deps: Dependencies,
   containerIds: readonly string[],
   maxMs: number,
 ): Promise<Pause> {
-  const { clock, pauses } = parts;
-  const lock = await pauses.take(containerIds);
+  const { clock, pauses } = deps;
+  const lock = await pauses.acquire(containerIds);
   try {
-    const all = await Promise.all(containerIds.map((id) => findContainerFreezer(parts, id)));
+    const all = await Promise.all(containerIds.map((id) => findContainerFreezer(deps, id)));
     // A container that the user has paused must stay paused afterwards.
     const own = all.filter(({ isPaused }) => !isPaused);
     await pauses.begin(own);
     if (lock.signal.aborted) throw new TaskAccessError("unavailable", "a container is stopping");
-    const pause = new PauseGuard({ own, all, maxMs, turn: lock, clock });
+    const pause = new PauseGuard({ own, all, maxMs, lock, clock });
     while (!(await pause.areAllFrozen())) {
       await sleep(clock, FREEZE_POLL_MS);
       if (!pause.hasExited) continue;
@@ -47,7 +47,7 @@ export async function pauseContainers(
 }
 
 async function findContainerFreezer(
-  { engine }: Parts,
+  { engine }: Dependencies,
   id: string,
 ): Promise<Freezer & { isPaused: boolean }> {
   const container = await inspectContainer(engine, id);

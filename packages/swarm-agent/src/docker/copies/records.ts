@@ -60,7 +60,7 @@ type Many<T> = Iterable<T> | AsyncIterable<T>;
 const LENGTHS_BYTES = 8;
 
 /** Joins records into parts of about `COPY_STEP_BYTES`. The data of a record may be overwritten when the next is asked for. */
-async function* encoded(records: Many<object>): AsyncGenerator<Buffer> {
+async function* encodeRecords(records: Many<object>): AsyncGenerator<Buffer> {
   let part = Buffer.allocUnsafe(2 * COPY_STEP_BYTES);
   let [used, sinceMs] = [0, performance.now()];
   for await (const record of records) {
@@ -80,7 +80,7 @@ async function* encoded(records: Many<object>): AsyncGenerator<Buffer> {
   yield part.subarray(0, used);
 }
 
-async function* decoded<T>(parts: Many<Uint8Array>, bytesMax = Infinity): AsyncGenerator<T> {
+async function* decodeRecords<T>(parts: Many<Uint8Array>, bytesMax = Infinity): AsyncGenerator<T> {
   let held: Uint8Array[] = [];
   let [heldBytes, needed] = [0, LENGTHS_BYTES];
   for await (const part of parts) {
@@ -108,7 +108,7 @@ export async function writeRecords(
   records: Many<object>,
   onWrite?: (bytes: number) => Promise<void>,
 ): Promise<void> {
-  for await (const part of encoded(records)) {
+  for await (const part of encodeRecords(records)) {
     await onWrite?.(part.length);
     appendFileSync(path, part, { mode: 0o600 });
   }
@@ -118,7 +118,7 @@ export async function* readRecords<T>(
   path: string,
   partBytes: number = COPY_STEP_BYTES / 4,
 ): AsyncGenerator<T> {
-  yield* decoded<T>(withPeriodicGc(createReadStream(path, { highWaterMark: partBytes })));
+  yield* decodeRecords<T>(withPeriodicGc(createReadStream(path, { highWaterMark: partBytes })));
 }
 
 /** Whether the error of a read means that the file is missing or malformed, or that the disk has lost one of its blocks. */
@@ -127,33 +127,38 @@ export function isDamage(error: unknown): boolean {
 }
 
 /** Joins records into parts, and compresses each. */
-export async function* compressed(records: Many<object>, quality: number): AsyncGenerator<Buffer> {
+export async function* compressRecords(
+  records: Many<object>,
+  quality: number,
+): AsyncGenerator<Buffer> {
   const params = { [constants.BROTLI_PARAM_QUALITY]: quality, [constants.BROTLI_PARAM_LGWIN]: 18 };
-  for await (const part of withPeriodicGc(encoded(records)))
+  for await (const part of withPeriodicGc(encodeRecords(records)))
     yield brotliCompressSync(part, { params, chunkSize: part.length + 1_024 });
 }
 
-export function decompressed<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T> {
+export function decompressRecords<T>(parts: AsyncIterable<Buffer>): AsyncGenerator<T> {
   const options = { maxOutputLength: COPY_RECORD_BYTES_MAX, chunkSize: 2 * COPY_STEP_BYTES };
   async function* plain(): AsyncGenerator<Uint8Array> {
     for await (const data of parts) yield brotliDecompressSync(data, options);
   }
-  return decoded(withPeriodicGc(plain()), COPY_RECORD_BYTES_MAX);
+  return decodeRecords(withPeriodicGc(plain()), COPY_RECORD_BYTES_MAX);
 }
 
 /** Encodes records in the wire format: outer records that contain compressed batches of records. */
-export async function* packed(changes: Many<object>): AsyncGenerator<Uint8Array> {
-  for await (const data of compressed(changes, 1)) {
+export async function* encodeWireRecords(changes: Many<object>): AsyncGenerator<Uint8Array> {
+  for await (const data of compressRecords(changes, 1)) {
     const start = Buffer.from("\0\0\0\x02\0\0\0\0{}");
     start.writeUInt32BE(data.length, 4);
     yield Buffer.concat([start, data]);
   }
 }
 
-export function unpacked<T = CopyRecord>(stream: AsyncIterable<Uint8Array>): AsyncGenerator<T> {
+export function decodeWireRecords<T = CopyRecord>(
+  stream: AsyncIterable<Uint8Array>,
+): AsyncGenerator<T> {
   async function* parts(): AsyncGenerator<Buffer> {
-    for await (const { data } of decoded<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
+    for await (const { data } of decodeRecords<{ data: Buffer }>(stream, COPY_RECORD_BYTES_MAX))
       yield data;
   }
-  return decompressed(parts());
+  return decompressRecords(parts());
 }

@@ -27,8 +27,8 @@ interface ScrubItem {
 /** Verifies the next part of a copy store; implements `VolumePoints.check`. It reads whole files, and then stays idle long enough to keep the average read rate low. */
 export async function scrubStore(store: CopyStore, progress: Progress): Promise<void> {
   const chain = new DeltaChain(store.folder);
-  const makeRoom = (bytes: number): Promise<boolean> => chain.reclaimSpace(bytes);
-  await createFreeSpaceGuard(store.folder, { isTemporary: false, reclaimSpace: makeRoom })(1).catch(
+  const reclaimSpace = (bytes: number): Promise<boolean> => chain.reclaimSpace(bytes);
+  await createFreeSpaceGuard(store.folder, { isTemporary: false, reclaimSpace })(1).catch(
     ignoreDiskFull,
   );
 

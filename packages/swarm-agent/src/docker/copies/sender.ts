@@ -67,8 +67,8 @@ export async function* streamChanges(
     const described = volumes.map(({ name, identity, labels }) => ({ name, identity, labels }));
     yield { type: "head", id, base: baseIndex === undefined ? "" : base, volumes: described };
 
-    const passes = new ChangeScanner(volumes, index, scratch);
-    const copy = { request, containers, scratch, progress, passes };
+    const scanner = new ChangeScanner(volumes, index, scratch);
+    const copy = { request, containers, scratch, progress, scanner };
     const send = request.moment === undefined ? sendAlone : sendWithOthers;
     const { isWhole, atMs, pauseMs } = yield* send(copy);
 
@@ -92,10 +92,10 @@ async function openWorkFolder(folder: string, base: string): Promise<SentIndex |
   return index;
 }
 
-interface Copy {
+interface SendContext {
   readonly request: Request;
   readonly containers: SourceContainers;
-  readonly passes: ChangeScanner;
+  readonly scanner: ChangeScanner;
   readonly scratch: string;
   readonly progress: Progress;
 }
@@ -107,32 +107,32 @@ interface SendResult {
   readonly pauseMs: number;
 }
 
-async function* sendAlone(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
-  return (yield* whileRunning(copy)) ?? (yield* inPause(copy));
+async function* sendAlone(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
+  return (yield* sendWithoutPause(copy)) ?? (yield* sendWithPause(copy));
 }
 
 /** Sends a snapshot that is consistent with other copies: it is taken when all have reached the barrier `paused`. */
-async function* sendWithOthers(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
-  const { request, passes } = copy;
-  let idle = yield* whileRunning(copy);
+async function* sendWithOthers(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
+  const { request, scanner } = copy;
+  let idle = yield* sendWithoutPause(copy);
   const hasWaitedLong = yield* waitAt(copy, "sent");
   // After a long wait, send the new changes first, because they would prolong the pause.
   if (hasWaitedLong) {
-    idle = yield* whileRunning({ ...copy, request: { ...request, isThorough: false } });
+    idle = yield* sendWithoutPause({ ...copy, request: { ...request, isThorough: false } });
   }
-  if (idle === undefined || request.mustPause === true) return yield* inPause(copy);
+  if (idle === undefined || request.mustPause === true) return yield* sendWithPause(copy);
 
   // Files that are the same before and after that instant need no pause.
   yield* waitAt(copy, "ready");
   const atMs = performance.now();
   yield* waitAt(copy, "paused");
-  if (isEmpty(await passes.compare("unsure"))) return { ...idle, atMs };
+  if (isEmpty(await scanner.compare("unsure"))) return { ...idle, atMs };
   throw new TaskAccessError("unavailable", "the files changed during a copy without a pause");
 }
 
 /** Yields keepalives until the other copies reach the barrier. Returns whether it yielded any. */
 async function* waitAt(
-  { request, containers, progress }: Copy,
+  { request, containers, progress }: SendContext,
   barrier: CopyBarrier,
 ): AsyncGenerator<CopyRecord, boolean> {
   if (request.moment === undefined) return false;
@@ -147,24 +147,24 @@ async function* waitAt(
 }
 
 /** Tries to send a consistent copy while the containers run. Returns `undefined` if a pause is needed. */
-async function* whileRunning({
+async function* sendWithoutPause({
   request,
   containers,
-  passes,
+  scanner,
   progress,
-}: Copy): AsyncGenerator<CopyRecord, SendResult | undefined> {
+}: SendContext): AsyncGenerator<CopyRecord, SendResult | undefined> {
   const before = await containers.list();
   const wereAllStopped = runningIdsOf(before).length === 0;
   const areStillStopped = async () => wereAllStopped && (await areSame(containers, before));
   const isSynced = request.volumes.every(({ folder }) => statfsSync(folder).type !== TMPFS);
   let atMs = performance.now();
-  let difference = await passes.compare(request.isThorough ? "all" : "unsure");
+  let difference = await scanner.compare(request.isThorough ? "all" : "unsure");
   for (let pass = 1; !isEmpty(difference); pass++) {
     if (!(await areStillStopped())) await sync(request);
-    yield* watched(passes.send(difference, { isSynced }), progress);
+    yield* withCheck(scanner.send(difference, { isSynced }), progress);
     const wasShort = performance.now() - atMs < COPY_SHORT_PASS_MS;
     atMs = performance.now();
-    difference = await passes.compare((await areStillStopped()) ? "none" : "unsure");
+    difference = await scanner.compare((await areStillStopped()) ? "none" : "unsure");
     if (wasShort || pass === COPY_PASSES_MAX) break;
   }
   // Without a difference, each file was the same from before it was read until the last listing.
@@ -173,8 +173,8 @@ async function* whileRunning({
 }
 
 /** Captures the remaining changes while the containers are paused. They are sent afterwards, so a slow network does not prolong the pause. */
-async function* inPause(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
-  const { request, containers, passes, scratch, progress } = copy;
+async function* sendWithPause(copy: SendContext): AsyncGenerator<CopyRecord, SendResult> {
+  const { request, containers, scanner, scratch, progress } = copy;
   const spool = join(scratch, "spool");
   const clones = new Map<string, DataFileState>();
   // Sync before the pause, because cloning a file waits for its dirty pages.
@@ -184,11 +184,11 @@ async function* inPause(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
   await containers.pause(runningIdsOf(before));
   const atMs = performance.now();
   const spoolChanges = async (): Promise<void> => {
-    const difference = await passes.compare("unsure");
+    const difference = await scanner.compare("unsure");
     if (difference.problem !== undefined) throw new TaskAccessError("failed", difference.problem);
-    const changes = watched(passes.send(difference, { isSynced: false, clones }), () => {
+    const changes = withCheck(scanner.send(difference, { isSynced: false, clones }), () => {
       progress();
-      if (performance.now() - atMs > request.maxPauseMs) throw tooShort(request);
+      if (performance.now() - atMs > request.maxPauseMs) throw pauseTooShortError(request);
     });
     await writeRecords(spool, changes, createFreeSpaceGuard(scratch, { isTemporary: true }));
   };
@@ -198,16 +198,16 @@ async function* inPause(copy: Copy): AsyncGenerator<CopyRecord, SendResult> {
     spoolChanges(),
   ]);
   const { pauseMs = 0, hasHeld = false, wasLate = false } = (await containers.resume()) ?? {};
-  if (wasLate) throw tooShort(request);
+  if (wasLate) throw pauseTooShortError(request);
   for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
-  const isOfOneInstant = hasHeld && passes.missed === 0 && (await areSame(containers, before));
+  const isOfOneInstant = hasHeld && scanner.missed === 0 && (await areSame(containers, before));
   if (!isOfOneInstant)
     throw new TaskAccessError(
       "unavailable",
       "a container started or ended in the pause, or another program wrote",
     );
-  yield* watched(readRecords<CopyRecord>(spool), progress);
-  for (const [path, content] of clones) yield* watched(changedBlocks(path, content), progress);
+  yield* withCheck(readRecords<CopyRecord>(spool), progress);
+  for (const [path, content] of clones) yield* withCheck(changedBlocks(path, content), progress);
   return { isWhole: true, atMs, pauseMs };
 }
 
@@ -229,7 +229,7 @@ async function areSame(
 }
 
 /** Calls `check` before it passes each record on. */
-async function* watched(
+async function* withCheck(
   changes: Iterable<CopyRecord> | AsyncIterable<CopyRecord>,
   check: () => void,
 ): AsyncGenerator<CopyRecord> {
@@ -243,7 +243,7 @@ function isEmpty({ changed, removed, problem }: VolumeDiff): boolean {
   return changed.length === 0 && removed.length === 0 && problem === undefined;
 }
 
-function tooShort({ maxPauseMs }: Request): TaskAccessError {
+function pauseTooShortError({ maxPauseMs }: Request): TaskAccessError {
   return new TaskAccessError(
     "failed",
     `the changed files could not be read in a pause of ${maxPauseMs / 1_000} s. The tasks run again. Allow a longer` +

@@ -13,14 +13,14 @@ export interface SentEntry {
   seen: number;
 }
 
-interface Stored extends Omit<SentEntry, "seen"> {
+interface IndexRecord extends Omit<SentEntry, "seen"> {
   readonly path: string;
   readonly file?: number | undefined;
   readonly data?: Buffer | undefined;
 }
 
 /** The last record of the file. Without it, the file is incomplete. */
-const END: Stored = { path: "", stamp: "", isSure: false };
+const END: IndexRecord = { path: "", stamp: "", isSure: false };
 
 /** The sender's index of what a copy store already contains. It is only a cache: without it, a full copy is sent. */
 export class SentIndex {
@@ -32,7 +32,9 @@ export class SentIndex {
   static async read(path: string): Promise<SentIndex | undefined> {
     const index = new SentIndex();
     try {
-      for await (const { path: name, stamp, isSure, file, data } of readRecords<Stored>(path)) {
+      for await (const { path: name, stamp, isSure, file, data } of readRecords<IndexRecord>(
+        path,
+      )) {
         if (name === END.path) return index;
         index.entries.set(name, { stamp, isSure, seen: 0 });
         if (file === undefined) continue;
@@ -80,7 +82,7 @@ export class SentIndex {
     return content;
   }
 
-  *#records(): Generator<Stored> {
+  *#records(): Generator<IndexRecord> {
     for (const [path, { stamp, isSure }] of this.entries) {
       const content = stamp.startsWith("f") ? this.#byInode.get(readStamp(stamp).inode) : undefined;
       yield {

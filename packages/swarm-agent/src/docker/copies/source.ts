@@ -5,7 +5,7 @@ import { type CopyRequest, TaskAccessError } from "@waggle/swarm-state";
 import { ignoreMissing, readText, writeFileAtomically } from "../../system/files.ts";
 import { listContainers } from "../engine/containers.ts";
 import { type EngineVolume, requireVolume } from "../engine/volumes.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { RUNNING } from "../volumes/engine-calls.ts";
 import { ownLabelsOf } from "../volumes/staging-volume.ts";
 import { COPY_INDEX_KEPT_MS } from "./limits.ts";
@@ -21,15 +21,15 @@ const IDENTITY_FILE = "waggle-identity";
 
 /** Finds the folders and the containers of the volumes to copy. */
 export async function openSource(
-  parts: ExecutorParts,
+  deps: DockerDependencies,
   request: CopyRequest,
   waitAt: SourceContainers["waitAt"],
 ): Promise<{ readonly source: CopySource; readonly containers: SourceContainers }> {
   const volumes: SourceVolume[] = [];
   let workFolder: string | undefined;
   for (const name of request.names.toSorted()) {
-    await parts.disks.requireDiskOf(name);
-    const volume = await requireLocalVolume(parts, name);
+    await deps.disks.requireDiskOf(name);
+    const volume = await requireLocalVolume(deps, name);
     const { mountpoint } = volume;
     const parent = dirname(mountpoint);
     // The first volume has the work folder for all of them.
@@ -46,11 +46,14 @@ export async function openSource(
     throw new TaskAccessError("invalid-argument", "a copy needs a volume");
   return {
     source: { volumes, workFolder },
-    containers: { ...containersOf(parts, request), waitAt },
+    containers: { ...containersOf(deps, request), waitAt },
   };
 }
 
-async function requireLocalVolume({ engine }: ExecutorParts, name: string): Promise<EngineVolume> {
+async function requireLocalVolume(
+  { engine }: DockerDependencies,
+  name: string,
+): Promise<EngineVolume> {
   const volume = await requireVolume(engine, name);
   if (volume.isLocal) return volume;
   throw new TaskAccessError("unimplemented", `a driver or a mount has the data of volume ${name}`);
@@ -76,18 +79,18 @@ async function provideIdentity(file: string): Promise<string> {
 }
 
 function containersOf(
-  parts: ExecutorParts,
+  deps: DockerDependencies,
   { names, maxPauseMs }: CopyRequest,
 ): Omit<SourceContainers, "waitAt"> {
   let pause: Pause | undefined;
   return {
     list: async () => {
-      const all = await listContainers(parts.engine, { volume: names });
+      const all = await listContainers(deps.engine, { volume: names });
       const started = all.filter(({ status }) => status !== "created");
       return new Map(started.map(({ id, status }) => [id, RUNNING.includes(status)]));
     },
     pause: async (ids) => {
-      pause = await pauseContainers(parts, ids, maxPauseMs);
+      pause = await pauseContainers(deps, ids, maxPauseMs);
     },
     resume: async () => {
       if (pause === undefined) return undefined;

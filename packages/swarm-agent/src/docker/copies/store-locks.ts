@@ -15,7 +15,7 @@ export interface StoreUse {
   readonly signal?: AbortSignal | undefined;
 }
 
-const ENDS: Readonly<Record<StoreUse["kind"], readonly StoreUse["kind"][]>> = {
+const CANCELLED_KINDS: Readonly<Record<StoreUse["kind"], readonly StoreUse["kind"][]>> = {
   change: ["change", "check", "unpack"],
   read: ["check"],
   check: [],
@@ -51,7 +51,8 @@ export class StoreLocks {
       throw new TaskAccessError("unavailable", "a restore or an export is reading the copy", {
         reason: "store-is-read",
       });
-    for (const claim of earlier) if (ENDS[kind].includes(claim.kind)) claim.controller.abort();
+    for (const claim of earlier)
+      if (CANCELLED_KINDS[kind].includes(claim.kind)) claim.controller.abort();
 
     const controller = new AbortController();
     const stopForwarding = forwardAbort(signal, controller);

@@ -43,7 +43,7 @@ export interface CopyJobs {
   receiveStore(request: InStore): Promise<void>;
 }
 
-export interface Start {
+export interface CopyThreadData {
   readonly name: keyof CopyJobs;
   readonly request: unknown;
   /** Shared cancellation flag, set to 1 to stop the job. A busy thread would not receive a message. */
@@ -76,17 +76,17 @@ export interface JobConnections {
 export async function runInThread<Name extends keyof CopyJobs>(
   name: Name,
   request: Parameters<CopyJobs[Name]>[0],
-  ends: JobConnections,
+  connections: JobConnections,
 ): Promise<Awaited<ReturnType<CopyJobs[Name]>>> {
   if (!pathExistsSync(FILE))
     throw new TaskAccessError("unimplemented", `its program lacks the file ${FILE.pathname}`);
-  const thread = new JobThread(name, request, ends);
+  const thread = new JobThread(name, request, connections);
   return (await thread.untilEnded()) as Awaited<ReturnType<CopyJobs[Name]>>;
 }
 
 /** A thread with one job, seen from the main thread. */
 class JobThread {
-  readonly #ends: JobConnections;
+  readonly #connections: JobConnections;
   readonly #stop = new Int32Array(new SharedArrayBuffer(4));
   readonly #worker: Worker & { readonly stdin: Writable };
   readonly #forgetSignal: () => void;
@@ -94,15 +94,15 @@ class JobThread {
   #failure: Error | undefined;
   #result: { readonly value: unknown } | undefined;
 
-  constructor(name: keyof CopyJobs, request: unknown, ends: JobConnections) {
-    this.#ends = ends;
+  constructor(name: keyof CopyJobs, request: unknown, connections: JobConnections) {
+    this.#connections = connections;
     this.#worker = new Worker(FILE, {
-      workerData: { name, request, stop: this.#stop } satisfies Start,
+      workerData: { name, request, stop: this.#stop } satisfies CopyThreadData,
       stdin: true,
       stdout: true,
       resourceLimits: { maxYoungGenerationSizeMb: 12, maxOldGenerationSizeMb: COPY_HEAP_MB_MAX },
     }) as Worker & { readonly stdin: Writable };
-    this.#forgetSignal = onAbort(ends.signal, () => this.#interrupt());
+    this.#forgetSignal = onAbort(connections.signal, () => this.#interrupt());
     this.#connectInput();
     this.#connectOutput();
     this.#worker.on("error", (error: Error) => this.#interrupt(error));
@@ -115,13 +115,13 @@ class JobThread {
     await finished(this.#worker.stdout);
     this.#forgetSignal();
     this.#worker.stdin.destroy();
-    await this.#ends.containers?.resume();
+    await this.#connections.containers?.resume();
     if (this.#result !== undefined) return this.#result.value;
     throw this.#failure ?? new Error("the thread of the copy has ended early");
   }
 
   #connectInput(): void {
-    const { input } = this.#ends;
+    const { input } = this.#connections;
     const { stdin } = this.#worker;
     if (input === undefined) return;
     pipeline(withPeriodicGc(input), stdin, { end: false }).then(
@@ -131,7 +131,7 @@ class JobThread {
   }
 
   #connectOutput(): void {
-    const { output } = this.#ends;
+    const { output } = this.#connections;
     if (output === undefined) {
       this.#worker.stdout.resume();
       return;
@@ -141,7 +141,7 @@ class JobThread {
   }
 
   #handle(message: CopyThreadMessage): void {
-    if (message.type === "progress") this.#ends.progress?.();
+    if (message.type === "progress") this.#connections.progress?.();
     else if (message.type === "result") this.#result = message;
     else if (message.type === "error") this.#interrupt(deserializeError(message.error));
     else void this.#answer(message.type, message.args);
@@ -149,7 +149,7 @@ class JobThread {
 
   /** Handles a call from the thread. Always responds, even after an error, because the thread is waiting. */
   async #answer(method: keyof SourceContainers, args: readonly unknown[]): Promise<void> {
-    const call = this.#ends.containers?.[method] as (...args: unknown[]) => Promise<unknown>;
+    const call = this.#connections.containers?.[method] as (...args: unknown[]) => Promise<unknown>;
     const answer = await call(...args).catch((error: unknown) => this.#interrupt(error as Error));
     this.#worker.postMessage(answer);
   }

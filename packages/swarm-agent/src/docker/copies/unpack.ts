@@ -59,7 +59,7 @@ export async function unpackStore(
     });
   if (check === "none") createMissing(join(store.folder, contents), manifest);
   await createEntries(store.folder, archiveOf(manifest, contents, progress));
-  if (summary.files > 0) await giveContentsTheirAttributes(store.folder, contents);
+  if (summary.files > 0) await applyFileAttributes(store.folder, contents);
   rmSync(join(store.folder, OWN_CONTENTS_FOLDER), { recursive: true, force: true });
   return stages.map(({ into, ...stage }) => {
     const volume = summary.volumes.find(({ name }) => name === stage.name);
@@ -83,15 +83,15 @@ async function requireIntactCopy(
 ): Promise<CopySummary> {
   const copy = await store.inspect();
   if (copy === undefined) throw new TaskAccessError("not-found", "it has no copy");
-  const { summary, damage, note } = copy;
+  const { summary, damage, note: status } = copy;
   if (!summary.isWhole)
     throw new TaskAccessError(
       "failed",
       "the files changed while they were copied. Stop what writes to them",
     );
-  const isSameMoveAgain = stages.some(({ moveId }) => note?.moveIds?.includes(moveId));
+  const isSameMoveAgain = stages.some(({ moveId }) => status?.moveIds?.includes(moveId));
   // Tasks may have written to the files that another move has unpacked.
-  const wasUsedByOtherMove = note !== undefined && !isSameMoveAgain;
+  const wasUsedByOtherMove = status !== undefined && !isSameMoveAgain;
   const isSuspect = damage !== undefined || wasUsedByOtherMove;
   if (check === "all" || (check === undefined && isSuspect)) await store.verify(summary);
   return summary;
@@ -141,7 +141,7 @@ async function createEntries(storeFolder: string, headers: Iterable<Buffer>): Pr
 }
 
 /** Copies attributes to the data files with cp. Tar sets none on hard links, so it has set them on empty placeholder files. */
-async function giveContentsTheirAttributes(storeFolder: string, contents: string): Promise<void> {
+async function applyFileAttributes(storeFolder: string, contents: string): Promise<void> {
   const options = ["-R", "--attributes-only", "--preserve=mode,ownership,timestamps,xattr"];
   const from = `${join(storeFolder, ATTRIBUTES_FOLDER)}/.`;
   const to = join(storeFolder, contents);

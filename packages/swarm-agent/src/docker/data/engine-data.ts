@@ -13,53 +13,53 @@ import {
   MEASURE_WAIT_MS,
   MEASURED_PLACES_MAX,
 } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 import { findLastChange } from "./last-change.ts";
 import { keepLogs } from "../volumes/engine-calls.ts";
 
-type Parts = Pick<ExecutorParts, "engine" | "clock" | "disks">;
+type Dependencies = Pick<DockerDependencies, "engine" | "clock" | "disks">;
 
 /** The statistics that require a scan of all files. */
-type Count = Pick<DataFacts, "bytes" | "changedAtMs">;
+type ScanResult = Pick<DataFacts, "bytes" | "changedAtMs">;
 
 /** Measures the volumes of a Docker Engine and the paths of its machine, and deletes volumes. */
 export class EngineData implements NodeDataAccess {
-  readonly #parts: Parts;
+  readonly #deps: Dependencies;
   readonly #hasEnded: (taskId: string) => boolean;
-  readonly #counting = new Map<string, Promise<Count>>();
+  readonly #counting = new Map<string, Promise<ScanResult>>();
   /** The last results for volumes and paths that are slow to scan, oldest first. */
-  readonly #lastCounts = new Map<string, Count & { readonly endedAtMs: number }>();
+  readonly #lastCounts = new Map<string, ScanResult & { readonly endedAtMs: number }>();
   #engineUsage: Promise<unknown> | undefined;
 
-  constructor(parts: Parts, hasEnded: (taskId: string) => boolean) {
-    this.#parts = parts;
+  constructor(deps: Dependencies, hasEnded: (taskId: string) => boolean) {
+    this.#deps = deps;
     this.#hasEnded = hasEnded;
   }
 
-  async measure(place: string): Promise<DataFacts | undefined> {
+  async measure(location: string): Promise<DataFacts | undefined> {
     // Report data on a missing disk as non-empty, so that a deployment does not look for it on another node.
-    if (await this.#parts.disks.isMissing(place).catch(rethrow)) return { isEmpty: false };
-    if (place.startsWith("/")) {
-      const isEmpty = await isEmptyFolder(place);
+    if (await this.#deps.disks.isMissing(location).catch(rethrow)) return { isEmpty: false };
+    if (location.startsWith("/")) {
+      const isEmpty = await isEmptyFolder(location);
       if (isEmpty === "missing") return undefined;
-      const count = async (): Promise<Count> => ({
-        bytes: await diskUsage([place], MEASURE_MS_MAX),
+      const count = async (): Promise<ScanResult> => ({
+        bytes: await diskUsage([location], MEASURE_MS_MAX),
       });
-      return { isEmpty, ...(await this.#count(place, count)) };
+      return { isEmpty, ...(await this.#count(location, count)) };
     }
-    const volume = await inspectVolume(this.#parts.engine, place).catch(rethrow);
+    const volume = await inspectVolume(this.#deps.engine, location).catch(rethrow);
     if (volume === undefined) return undefined;
     if (!volume.isLocal) return {};
     const folder = volume.mountpoint;
     const isEmpty = await isEmptyFolder(folder);
     if (typeof isEmpty === "boolean")
-      return { isEmpty, ...(await this.#count(place, () => this.#countFolder(folder))) };
-    return this.#count(place, async () => ({ bytes: await this.#usageByEngine(place) }));
+      return { isEmpty, ...(await this.#count(location, () => this.#countFolder(folder))) };
+    return this.#count(location, async () => ({ bytes: await this.#usageByEngine(location) }));
   }
 
   /** Removes a volume and the containers of finished tasks that still mount it. The Engine does not remove a mounted volume. */
   async remove(name: string): Promise<void> {
-    const { engine } = this.#parts;
+    const { engine } = this.#deps;
     const containers = await listContainers(engine, { volume: [name] }).catch(rethrow);
     for (const { id, status, labels } of containers) {
       const taskId = labels.get(TASK_LABEL);
@@ -76,35 +76,35 @@ export class EngineData implements NodeDataAccess {
     for (const { id } of containers)
       await removeContainer(engine, id, { keepsVolumes: true }).catch(rethrow);
     await deleteVolume(engine, name).catch(rethrow);
-    await this.#parts.disks.forgetVolume(name).catch(rethrow);
+    await this.#deps.disks.forgetVolume(name).catch(rethrow);
   }
 
   /** Scans a volume or path. A slow scan continues in the background, and the next call gets its result. */
-  async #count(place: string, count: () => Promise<Count>): Promise<Count> {
-    const { clock } = this.#parts;
+  async #count(location: string, count: () => Promise<ScanResult>): Promise<ScanResult> {
+    const { clock } = this.#deps;
     const counting =
-      this.#counting.get(place) ??
+      this.#counting.get(location) ??
       count()
-        .catch((): Count => ({}))
+        .catch((): ScanResult => ({}))
         .then((result) => {
-          this.#counting.delete(place);
-          this.#lastCounts.delete(place);
-          this.#lastCounts.set(place, { ...result, endedAtMs: clock.now() });
+          this.#counting.delete(location);
+          this.#lastCounts.delete(location);
+          this.#lastCounts.set(location, { ...result, endedAtMs: clock.now() });
           const [oldest = ""] = this.#lastCounts.keys();
           if (this.#lastCounts.size > MEASURED_PLACES_MAX) this.#lastCounts.delete(oldest);
           return result;
         });
-    this.#counting.set(place, counting);
+    this.#counting.set(location, counting);
     const result = await orTimeout(clock, MEASURE_WAIT_MS, counting);
     if (result !== "timeout") return result;
-    const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(place) ?? {};
+    const { bytes, changedAtMs, endedAtMs = -Infinity } = this.#lastCounts.get(location) ?? {};
     // A stale size is harmless, but a stale modification time would make newer data look older than another copy.
     const isRecent = clock.now() - endedAtMs <= CHANGE_TIME_AGE_MS_MAX;
     return { bytes, changedAtMs: isRecent ? changedAtMs : undefined };
   }
 
-  async #countFolder(folder: string): Promise<Count> {
-    const { clock } = this.#parts;
+  async #countFolder(folder: string): Promise<ScanResult> {
+    const { clock } = this.#deps;
     const endMs = clock.now() + MEASURE_MS_MAX;
     const [bytes, changedAtMs] = await Promise.all([
       diskUsage([folder], MEASURE_MS_MAX),
@@ -116,7 +116,7 @@ export class EngineData implements NodeDataAccess {
   /** Queries the Engine for a volume's size, on a node that cannot see its files. The Engine measures all volumes for each query. */
   async #usageByEngine(name: string): Promise<number | undefined> {
     const options = { query: { type: "volume" }, timeoutMs: MEASURE_MS_MAX };
-    this.#engineUsage ??= this.#parts.engine
+    this.#engineUsage ??= this.#deps.engine
       .call("GET", "/system/df", options)
       .finally(() => (this.#engineUsage = undefined));
     return parseVolumes(await this.#engineUsage).find((each) => each.name === name)?.bytes;

@@ -19,22 +19,22 @@ import {
   INVENTORY_PAUSE_MS,
   RECONNECT_MS_MAX,
 } from "../limits.ts";
-import type { ExecutorParts } from "../parts.ts";
+import type { DockerDependencies } from "../dependencies.ts";
 
 const COMPOSE_PROJECT_LABEL = "com.docker.compose.project";
 const NAME_LENGTH_MAX = 255;
 
 /** The named volumes of the Engine. They are listed again when one is created or removed. */
 export class VolumeInventory {
-  readonly #parts: Pick<ExecutorParts, "engine" | "clock">;
+  readonly #deps: Pick<DockerDependencies, "engine" | "clock">;
   #volumes: NodeVolumes | undefined;
   #onChange: () => void = () => undefined;
   #listing: Promise<void> = Promise.resolve();
   #isQueued = false;
   #reconnect = new AbortController();
 
-  constructor(parts: Pick<ExecutorParts, "engine" | "clock">) {
-    this.#parts = parts;
+  constructor(deps: Pick<DockerDependencies, "engine" | "clock">) {
+    this.#deps = deps;
   }
 
   /** The last list. `undefined` until the Engine has responded once. */
@@ -44,7 +44,7 @@ export class VolumeInventory {
 
   /** Follows the Engine until `signal` is aborted. Resolves after the first attempt to list, or after a few seconds. */
   async open(onChange: () => void, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#parts;
+    const { clock } = this.#deps;
     const tried = new AbortController();
     this.#onChange = onChange;
     void this.#follow(signal, () => tried.abort());
@@ -59,7 +59,7 @@ export class VolumeInventory {
   }
 
   async #follow(signal: AbortSignal, onTried: () => void): Promise<void> {
-    const { engine, clock } = this.#parts;
+    const { engine, clock } = this.#deps;
     const filters = { type: ["volume"], event: ["create", "destroy"] };
     while (!signal.aborted) {
       try {
@@ -85,12 +85,12 @@ export class VolumeInventory {
       this.#isQueued = false;
       await this.#read(signal).catch(() => undefined);
     });
-    this.#listing = done.then(() => sleep(this.#parts.clock, INVENTORY_PAUSE_MS, signal));
+    this.#listing = done.then(() => sleep(this.#deps.clock, INVENTORY_PAUSE_MS, signal));
     return done;
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const { engine } = this.#parts;
+    const { engine } = this.#deps;
     const listed = await listVolumes(engine, { signal });
     const stored = storedIn(listed);
     const all = listed

@@ -13,18 +13,18 @@ export async function findLastChange(
 ): Promise<number | undefined> {
   let latestMs = 0;
   const unread = [folder];
-  const note = async (path: string): Promise<void> => {
+  const recordMtime = async (path: string): Promise<void> => {
     const { mtimeMs, ctimeMs } = await lstat(path);
     // A program can set mtime into the future, where it would hide all later writes.
     latestMs = Math.max(latestMs, Math.min(mtimeMs, ctimeMs));
   };
   const read = async (path: string): Promise<void> => {
-    await note(path);
+    await recordMtime(path);
     for await (const entry of await opendir(path)) {
       if (isLate()) throw new Error("the search takes too long");
       const child = join(path, entry.name);
       if (entry.isDirectory()) unread.push(child);
-      else await note(child).catch(unlessVanished);
+      else await recordMtime(child).catch(unlessVanished);
     }
   };
   try {

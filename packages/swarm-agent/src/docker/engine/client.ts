@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 import { availableParallelism } from "node:os";
 import { forwardAbort, orTimeout } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
-import { atMost } from "../../base/waits.ts";
+import { createConcurrencyLimiter } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { ExecutorError, textOf } from "../../errors.ts";
 import {
@@ -22,11 +22,11 @@ import { EngineError } from "./errors.ts";
  */
 export class StartQueue {
   readonly #clock: AgentClock;
-  readonly #limited: ReturnType<typeof atMost>;
+  readonly #limited: ReturnType<typeof createConcurrencyLimiter>;
 
   constructor(clock: AgentClock, startsMax: number) {
     this.#clock = clock;
-    this.#limited = atMost(startsMax);
+    this.#limited = createConcurrencyLimiter(startsMax);
   }
 
   /** Calls `start` in the order of the requests, and settles like it. */
@@ -64,7 +64,7 @@ export class EngineClient {
   /** The abort controllers of in-flight calls. */
   readonly #calls = new Set<AbortController>();
   #apiMinor: Promise<number> | undefined;
-  #answers = 0;
+  #responseCount = 0;
   #failure: EngineError | undefined;
 
   constructor(socketPath: string, clock: AgentClock) {
@@ -91,12 +91,12 @@ export class EngineClient {
 
   /** Resolves when a ping was answered or has failed. It does not wait for other calls. */
   async ping(signal: AbortSignal): Promise<void> {
-    await this.#askPing(signal).catch(() => undefined);
+    await this.#sendPing(signal).catch(() => undefined);
   }
 
   /** The number of responses so far. */
   answers(): number {
-    return this.#answers;
+    return this.#responseCount;
   }
 
   /** Makes running and later calls fail with `error`, until it is called with `undefined`. Open streams and pings continue. */
@@ -130,15 +130,15 @@ export class EngineClient {
   ): Promise<IncomingMessage> {
     const versioned = `/v1.${await this.apiMinor()}${path}${queryOf(options.query)}`;
     const response = await this.#request(method, versioned, options);
-    this.#answers += 1;
+    this.#responseCount += 1;
     const status = response.statusCode ?? 500;
     if (status < 400) return response;
     throw new EngineError(status, messageOf(await readBody(response)) || `status ${status}`);
   }
 
-  async #askPing(signal: AbortSignal): Promise<IncomingMessage> {
+  async #sendPing(signal: AbortSignal): Promise<IncomingMessage> {
     const response = await this.#request("GET", "/_ping", { signal, inTurn: false });
-    this.#answers += 1;
+    this.#responseCount += 1;
     await readBody(response);
     return response;
   }
@@ -146,7 +146,7 @@ export class EngineClient {
   /** Negotiates the API version. No single version works with all Engines. */
   async #negotiate(): Promise<number> {
     const response = await this.#withTimeout(ENGINE_SILENCE_MS, undefined, (signal) =>
-      this.#askPing(signal),
+      this.#sendPing(signal),
     );
     const version = String(response.headers["api-version"]);
     const minor = Number(/^1\.(\d{1,4})$/.exec(version)?.[1]);

@@ -81,13 +81,13 @@ export async function readBody(response: IncomingMessage): Promise<string> {
       chunks.push(chunk);
     }
   } catch (error) {
-    throw cutOff(error);
+    throw toTruncationError(error);
   }
   return Buffer.concat(chunks).toString("utf8");
 }
 
 /** The error for an incomplete response body. */
-export function cutOff(cause: unknown): unknown {
+export function toTruncationError(cause: unknown): unknown {
   if (cause instanceof EngineError) return cause;
   return new EngineError(
     0,
@@ -130,6 +130,6 @@ export async function* jsonLines(body: AsyncIterable<unknown>): AsyncGenerator {
       for (const line of lines) if (line.trim() !== "") yield JSON.parse(line);
     }
   } catch (error) {
-    throw cutOff(error);
+    throw toTruncationError(error);
   }
 }

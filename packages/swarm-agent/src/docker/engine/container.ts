@@ -63,14 +63,14 @@ export interface Container {
 }
 
 /** Converts the response of `/containers/NAME/json`. @throws EngineError if it has no state. */
-export function readContainer(answer: unknown): Container {
-  const state = at(answer, "State");
+export function readContainer(response: unknown): Container {
+  const state = at(response, "State");
   const status = textAt(state, "Status");
   if (status === "")
     throw new EngineError(500, "the Docker Engine returned a container without a state");
   const checks = listAt(state, "Health", "Log");
   return {
-    id: textAt(answer, "Id"),
+    id: textAt(response, "Id"),
     status,
     // While a container ends, Podman reports the status `running` but `Running: false`. The exit code is not known yet.
     isRunning: at(state, "Running") === true || status === "running",
@@ -78,35 +78,37 @@ export function readContainer(answer: unknown): Container {
     exitCode: numberAt(state, "ExitCode"),
     error: textAt(state, "Error"),
     ranOutOfMemory: at(state, "OOMKilled") === true,
-    health: healthOf(answer),
+    health: healthOf(response),
     healthOutput: textAt(checks.at(-1), "Output").trim(),
-    failedChecks: failedChecksOf(answer),
-    healthCheck: healthCheckOf(at(answer, "Config")),
-    exposesTcp: entriesAt(answer, "Config", "ExposedPorts").some(([port]) => port.endsWith("/tcp")),
+    failedChecks: failedChecksOf(response),
+    healthCheck: healthCheckOf(at(response, "Config")),
+    exposesTcp: entriesAt(response, "Config", "ExposedPorts").some(([port]) =>
+      port.endsWith("/tcp"),
+    ),
     startedAtMs: Date.parse(textAt(state, "StartedAt")),
     finishedAtMs: Date.parse(textAt(state, "FinishedAt")),
-    stopSignal: textAt(answer, "Config", "StopSignal"),
-    hasTerminal: at(answer, "Config", "Tty") === true,
-    hasLogAttributes: entriesAt(answer, "HostConfig", "LogConfig", "Config").some(([option]) =>
+    stopSignal: textAt(response, "Config", "StopSignal"),
+    hasTerminal: at(response, "Config", "Tty") === true,
+    hasLogAttributes: entriesAt(response, "HostConfig", "LogConfig", "Config").some(([option]) =>
       /^(?:(?:labels|env)(?:-regex)?|tag)$/.test(option),
     ),
-    logFiles: logFilesOf(answer),
-    memoryLimitBytes: numberAt(answer, "HostConfig", "Memory"),
-    labels: labelsOf(answer, "Config", "Labels"),
-    networks: entriesAt(answer, "NetworkSettings", "Networks").map(([name]) => name),
-    mountSources: listAt(answer, "HostConfig", "Mounts").map((mount) => textAt(mount, "Source")),
-    volumes: listAt(answer, "Mounts")
+    logFiles: logFilesOf(response),
+    memoryLimitBytes: numberAt(response, "HostConfig", "Memory"),
+    labels: labelsOf(response, "Config", "Labels"),
+    networks: entriesAt(response, "NetworkSettings", "Networks").map(([name]) => name),
+    mountSources: listAt(response, "HostConfig", "Mounts").map((mount) => textAt(mount, "Source")),
+    volumes: listAt(response, "Mounts")
       .filter((mount) => textAt(mount, "Type") === "volume")
       .map((mount) => ({ name: textAt(mount, "Name"), target: textAt(mount, "Destination") }))
       .sort((a, b) => (a.target < b.target ? -1 : 1)),
-    ports: new Map(entriesAt(answer, "NetworkSettings", "Ports").map(readBindings)),
+    ports: new Map(entriesAt(response, "NetworkSettings", "Ports").map(readBindings)),
   };
 }
 
-function logFilesOf(answer: unknown): Container["logFiles"] {
-  const options = at(answer, "HostConfig", "LogConfig", "Config");
+function logFilesOf(response: unknown): Container["logFiles"] {
+  const options = at(response, "HostConfig", "LogConfig", "Config");
   return {
-    path: textAt(answer, "LogPath"),
+    path: textAt(response, "LogPath"),
     count: Number(textAt(options, "max-file")) || 1,
     isCompressed: /^[1t]/i.test(textAt(options, "compress")),
   };
@@ -116,25 +118,25 @@ function logFilesOf(answer: unknown): Container["logFiles"] {
 const DEFAULT_RETRIES = 3;
 
 /** The container's health, counting only failed checks. The Engine also reports a paused container as unhealthy until a check passes after the pause. */
-function healthOf(answer: unknown): Container["health"] {
-  const health = at(answer, "State", "Health");
+function healthOf(response: unknown): Container["health"] {
+  const health = at(response, "State", "Health");
   const status = textAt(health, "Status");
   if (status === "starting" || status === "healthy") return status;
   if (status !== "unhealthy") return "none";
-  const { count, retries } = failedChecksOf(answer);
+  const { count, retries } = failedChecksOf(response);
   if (count >= retries) return "unhealthy";
   const hasPassed = listAt(health, "Log").some((check) => at(check, "ExitCode") === 0);
   return hasPassed ? "healthy" : "starting";
 }
 
-function failedChecksOf(answer: unknown): Container["failedChecks"] {
-  const count = numberAt(answer, "State", "Health", "FailingStreak");
-  const checks = count === 0 ? [] : listAt(answer, "State", "Health", "Log").slice(-count);
+function failedChecksOf(response: unknown): Container["failedChecks"] {
+  const count = numberAt(response, "State", "Health", "FailingStreak");
+  const checks = count === 0 ? [] : listAt(response, "State", "Health", "Log").slice(-count);
   const latest = checks.map((check) => ({
     startMs: Date.parse(textAt(check, "Start")),
     endMs: Date.parse(textAt(check, "End")),
   }));
-  const retries = numberAt(answer, "Config", "Healthcheck", "Retries") || DEFAULT_RETRIES;
+  const retries = numberAt(response, "Config", "Healthcheck", "Retries") || DEFAULT_RETRIES;
   return { count, latest, retries };
 }
 

@@ -52,12 +52,12 @@ export function toStepError(
   reason?: TaskReason,
 ): unknown {
   if (!(error instanceof EngineError)) return error;
-  const isPassing =
+  const isTransient =
     error.status === 0 ||
     isPruned(error) ||
     (error.status >= 500 && TRANSIENT_ERRORS.test(error.message));
   const text = error.status === 0 ? error.message : `${what}${error.message}`;
-  return new ExecutorError(isPassing ? "temporary" : code, text, {
+  return new ExecutorError(isTransient ? "temporary" : code, text, {
     cause: error,
     reason: error.status === 0 ? undefined : reason,
   });

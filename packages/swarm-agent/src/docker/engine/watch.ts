@@ -23,19 +23,19 @@ import { type EngineInfo, readEngineInfo } from "./info.ts";
 const SILENT: string =
   "the Docker Engine has not answered" + ` for ${ENGINE_SILENCE_MS / 1000} s: restart it`;
 
-interface PulseOptions extends EngineContext {
+interface LivenessOptions extends EngineContext {
   readonly signal: AbortSignal;
   readonly onChange: (isSilent: boolean) => void;
 }
 
 /** Detects a hung Engine, whose connections stay open, and makes calls fail immediately, as if it were down. A response to any call counts as liveness, so a busy Engine is not affected. */
-async function watchLiveness({ engine, clock, signal, onChange }: PulseOptions): Promise<void> {
+async function watchLiveness({ engine, clock, signal, onChange }: LivenessOptions): Promise<void> {
   let answers = engine.answers();
   // Counted in intervals, so that time in which this process was frozen does not count.
   let silentMs = 0;
   let isSilent = false;
   let ping: Promise<void> | undefined;
-  const judge = (): void => {
+  const updateLiveness = (): void => {
     if (engine.answers() !== answers) silentMs = 0;
     answers = engine.answers();
     const wasSilent = isSilent;
@@ -46,10 +46,10 @@ async function watchLiveness({ engine, clock, signal, onChange }: PulseOptions):
   };
   await repeat({ clock, intervalMs: PING_INTERVAL_MS, signal }, () => {
     silentMs += PING_INTERVAL_MS;
-    judge();
+    updateLiveness();
     ping ??= engine.ping(signal).then(() => {
       ping = undefined;
-      if (!signal.aborted) judge();
+      if (!signal.aborted) updateLiveness();
     });
   });
   engine.failCalls(undefined);
@@ -161,7 +161,7 @@ export class EngineWatch {
       void watchLiveness({
         ...this.#options,
         signal,
-        onChange: (isSilent) => this.#learn(() => (this.#isSilent = isSilent)),
+        onChange: (isSilent) => this.#updateState(() => (this.#isSilent = isSilent)),
       });
     } else if (!isWanted) {
       this.#running?.abort();
@@ -181,7 +181,7 @@ export class EngineWatch {
       const answer = await readEngineInfo(engine, signal).catch(textOf);
       if (this.#running?.signal !== signal) return;
       const info = typeof answer === "string" ? undefined : answer;
-      this.#learn(() => {
+      this.#updateState(() => {
         this.#info = info;
         this.#failure = typeof answer === "string" ? (this.#failure ?? answer) : undefined;
         if (info !== undefined) this.#isSilent = false;
@@ -193,17 +193,17 @@ export class EngineWatch {
   }
 
   /** Runs `change`, and notifies the listeners of its effects. */
-  #learn(change: () => unknown): void {
+  #updateState(change: () => unknown): void {
     const known = (): string => JSON.stringify([this.info(), this.problem()]);
     const before = known();
-    const wasAway = this.info() === undefined;
+    const wasUnreachable = this.info() === undefined;
     change();
     if (known() === before) return;
     const [info, error] = [this.info(), this.problem()];
     if (info === undefined) {
       this.#options.logger.warn("the Docker Engine is not available", { error });
       this.#notifyAll();
-    } else if (wasAway) this.#logEngine(info);
+    } else if (wasUnreachable) this.#logEngine(info);
     this.#listeners?.onChange();
   }
 
@@ -239,9 +239,9 @@ export class EngineWatch {
       // A reload changes the Engine's labels, and users install plugins.
       void repeat({ clock, intervalMs: INFO_INTERVAL_MS, signal: ended.signal }, async () => {
         const info = await readEngineInfo(engine, ended.signal);
-        if (!ended.signal.aborted) this.#learn(() => (this.#info = info));
+        if (!ended.signal.aborted) this.#updateState(() => (this.#info = info));
       });
-      for await (const event of jsonLines(events)) this.#take(event);
+      for await (const event of jsonLines(events)) this.#handleEvent(event);
     } catch (error) {
       if (!signal.aborted) {
         logger.info("the event stream of the Docker Engine ended", { error: textOf(error) });
@@ -280,7 +280,7 @@ export class EngineWatch {
       if (status === "running" || status === "paused") this.#listeners?.onRunning(taskId);
   }
 
-  #take(event: unknown): void {
+  #handleEvent(event: unknown): void {
     const attributes = at(event, "Actor", "Attributes");
     const taskId = textAt(attributes, TASK_LABEL);
     const action = textAt(event, "Action");

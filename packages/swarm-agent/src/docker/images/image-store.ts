@@ -19,7 +19,7 @@ import { engineImageName, StoredImages, type StoredImagesOptions } from "./store
 
 export type ImageStoreOptions = StoredImagesOptions & { readonly logger: AgentLogger };
 
-interface Wanted {
+interface WantedImage {
   readonly image: string;
   /** The header `X-Registry-Auth`. Empty: none. */
   readonly registryAuth: string;
@@ -55,16 +55,17 @@ export class ImageStore {
     const { image, registryAuth = "", isCompose, pullPolicy } = request;
     const copy = await this.#copyFor(request, options.signal);
     if (copy !== undefined) this.stored.use(copy);
-    if (copy !== undefined && (await this.#isHere(copy, options.signal))) return;
+    if (copy !== undefined && (await this.#hasImage(copy, options.signal))) return;
     this.stored.use(image);
     if (
       pullPolicy !== undefined &&
-      (await this.#firstHere([image, request.givenImage], options.signal))
+      (await this.#findFirstLocal([image, request.givenImage], options.signal))
     )
       return;
     const mark = IMAGE_MARKER_REPOSITORIES[copy === undefined ? "pulled" : "copied"];
     try {
-      if (pullPolicy === "never" && storedImageDigest(image) === undefined) throw notHere(request);
+      if (pullPolicy === "never" && storedImageDigest(image) === undefined)
+        throw imageMissingError(request);
       await this.#provide({ image, registryAuth, ...(isCompose && { mark }) }, options);
     } catch (error) {
       if (copy === undefined || options.signal.aborted) throw error;
@@ -81,7 +82,7 @@ export class ImageStore {
     const { givenImage } = imageRequestOf(task);
     if (copy === undefined && givenImage === undefined) return task;
     // The digest comes first: an old tag on the node must not replace the image that has written the service's data.
-    const found = await this.#firstHere([container.image, copy, givenImage], signal);
+    const found = await this.#findFirstLocal([container.image, copy, givenImage], signal);
     const isRebuilt =
       found !== undefined &&
       givenImage !== undefined &&
@@ -102,12 +103,12 @@ export class ImageStore {
     this.#closed = new AbortController();
   }
 
-  async #firstHere(
+  async #findFirstLocal(
     images: readonly (string | undefined)[],
     signal: AbortSignal,
   ): Promise<string | undefined> {
     for (const image of images)
-      if (image !== undefined && (await this.#isHere(image, signal))) return image;
+      if (image !== undefined && (await this.#hasImage(image, signal))) return image;
     return undefined;
   }
 
@@ -118,7 +119,7 @@ export class ImageStore {
     return listAt(own, "RepoDigests").length === 0 && createdAtMs(own) > createdAtMs(earlier);
   }
 
-  async #isHere(image: string, signal: AbortSignal): Promise<boolean> {
+  async #hasImage(image: string, signal: AbortSignal): Promise<boolean> {
     return (await this.#inspect(image, signal)) !== undefined;
   }
 
@@ -145,16 +146,16 @@ export class ImageStore {
     return storedImageName(container.image.replace(/^[^@]*\/|[:@].*/g, ""), copy.digest);
   }
 
-  async #provide(wanted: Wanted, options: StepOptions): Promise<void> {
+  async #provide(wanted: WantedImage, options: StepOptions): Promise<void> {
     const { image } = wanted;
     const name = parseImageName(image);
-    if (name === undefined || (name.isPinned && (await this.#isHere(image, options.signal))))
+    if (name === undefined || (name.isPinned && (await this.#hasImage(image, options.signal))))
       return;
     try {
       await this.#join(wanted, name, options);
     } catch (error) {
       options.signal.throwIfAborted();
-      if (!(await this.#isHere(image, options.signal))) {
+      if (!(await this.#hasImage(image, options.signal))) {
         throw toStepError(error, "image-unavailable", `pulling ${image} failed: `);
       }
       this.#options.logger.warn("could not pull an image again; using the existing one", {
@@ -164,7 +165,11 @@ export class ImageStore {
     }
   }
 
-  async #join(wanted: Wanted, name: ImageName, { signal, onProgress }: StepOptions): Promise<void> {
+  async #join(
+    wanted: WantedImage,
+    name: ImageName,
+    { signal, onProgress }: StepOptions,
+  ): Promise<void> {
     const key = `${wanted.image} ${wanted.registryAuth}`;
     const pull = this.#pulls.get(key) ?? this.#start(key, name, wanted);
     const listener = (text: string): void => onProgress?.(`pulling ${wanted.image}${text}`);
@@ -176,7 +181,7 @@ export class ImageStore {
     }
   }
 
-  #start(key: string, name: ImageName, { image, registryAuth, mark }: Wanted): Pull {
+  #start(key: string, name: ImageName, { image, registryAuth, mark }: WantedImage): Pull {
     const listeners = new Set<(text: string) => void>();
     const report = (text: string): void => {
       for (const listener of listeners) listener(text);
@@ -196,7 +201,7 @@ export class ImageStore {
   }
 }
 
-function notHere({ image, givenImage = image }: ImageRequest): ExecutorError {
+function imageMissingError({ image, givenImage = image }: ImageRequest): ExecutorError {
   return new ExecutorError(
     "image-unavailable",
     `this node has no image ${givenImage}, and pull_policy is never. Build or load it here or on the machine that deploys, or change the policy`,

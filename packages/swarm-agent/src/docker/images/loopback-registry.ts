@@ -40,7 +40,10 @@ export async function openLoopbackRegistry(
   const sent = new Set<string>();
   let failure: unknown;
 
-  async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+  async function handleRequest(
+    request: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<unknown> {
     const { method, url = "", headers } = request;
     if (!timingSafeEqual(hashOf(headers.authorization ?? ""), expected))
       return response.writeHead(401, { "www-authenticate": 'Basic realm="waggle"' }).end();
@@ -66,7 +69,7 @@ export async function openLoopbackRegistry(
 
   const server = createServer((request, response) => {
     response.setHeader("docker-distribution-api-version", "registry/2.0");
-    answer(request, response).catch((error: unknown) => {
+    handleRequest(request, response).catch((error: unknown) => {
       failure ??= error;
       response.destroy();
     });

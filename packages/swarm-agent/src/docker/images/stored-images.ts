@@ -56,7 +56,9 @@ export class StoredImages {
     if (artifacts === undefined)
       throw new ExecutorError("image-unavailable", "this node cannot fetch images from managers");
     const { openLoopbackRegistry } = await import("./loopback-registry.ts");
-    const registry = await openLoopbackRegistry(artifacts, digest, options.signal).catch(notSent);
+    const registry = await openLoopbackRegistry(artifacts, digest, options.signal).catch(
+      throwFetchError,
+    );
     const name = {
       ...options.name,
       repository: repository.replace(STORED_IMAGE_HOST, registry.host),
@@ -65,12 +67,12 @@ export class StoredImages {
       await pullImage({ ...options, engine, clock, name, registryAuth: registry.registryAuth });
     } catch (error) {
       const failure = registry.failure();
-      if (failure !== undefined) notSent(failure);
+      if (failure !== undefined) throwFetchError(failure);
       // eslint-disable-next-line waggle/codes -- This is a text of the Docker Engine.
       if (!DIGEST_MISMATCH.test(textOf(error))) throw error;
-      await registry.checkSent().catch(notSent);
+      await registry.checkSent().catch(throwFetchError);
       // No damage was found: the second read may have used another manager. The task tries again.
-      notSent(error);
+      throwFetchError(error);
     } finally {
       registry.close();
     }
@@ -132,7 +134,7 @@ function isOwn(name: string): boolean {
   return name.startsWith(`${STORED_IMAGE_HOST}/`);
 }
 
-function notSent(cause: unknown): never {
+function throwFetchError(cause: unknown): never {
   const message = `cannot get the image from the managers: ${textOf(cause)}`;
   throw new ExecutorError("temporary", message, { cause });
 }

@@ -8,7 +8,7 @@ export interface StampedLine extends LogLine {
   readonly stamp: string;
 }
 
-interface Partial {
+interface PartialLine {
   readonly stamp: string;
   readonly attributes?: string;
   readonly pieces: readonly Buffer[];
@@ -20,7 +20,7 @@ export async function* joinLines(
   payloads: AsyncIterable<Payload>,
   hasAttributes: boolean,
 ): AsyncGenerator<StampedLine> {
-  const partials = new Map<Payload["stream"], Partial>();
+  const partials = new Map<Payload["stream"], PartialLine>();
   for await (const { stream, data } of payloads) {
     const blank = data.indexOf(0x20);
     const stamp = data.toString("latin1", 0, blank);
@@ -46,7 +46,7 @@ export async function* joinLines(
 
 function lineOf(
   stream: Payload["stream"],
-  { stamp, attributes = "", pieces }: Partial,
+  { stamp, attributes = "", pieces }: PartialLine,
 ): StampedLine {
   const line = { stream, stamp, timestampMs: Date.parse(stamp), text: Buffer.concat(pieces) };
   return attributes === "" ? line : { ...line, attributes };

@@ -3,7 +3,7 @@ import { ExecutorError } from "../../errors.ts";
 import { logSlicer } from "../../execution/time-slicers.ts";
 import type { LogLine, LogOptions } from "../../executor.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { cutOff } from "../engine/connection.ts";
+import { toTruncationError } from "../engine/connection.ts";
 import type { Container } from "../engine/container.ts";
 import { inspectContainer, pathOf } from "../engine/containers.ts";
 import { isEngineUnreachable, isRefusal, toStepError } from "../engine/errors.ts";
@@ -148,7 +148,7 @@ async function* linesFrom(
       else if (!isRepeated(line)) yield line;
     }
   } catch (error) {
-    throw cutOff(error);
+    throw toTruncationError(error);
   } finally {
     body.destroy();
   }

@@ -21,7 +21,7 @@ export class EngineNetworks {
   /** Tasks by network name. The Engine knows only tasks whose container exists already. */
   readonly #holders = new Map<string, Set<string>>();
   /** Changes run one by one, because Docker 20.10 creates a network twice if it gets two requests at the same time. */
-  readonly #inTurn = oneAtATime();
+  readonly #serialize = oneAtATime();
 
   /** @param usesNftables Whether the Engine's firewall is nftables. */
   constructor(engine: EngineClient, nodeId: string, usesNftables: () => Promise<boolean>) {
@@ -36,7 +36,7 @@ export class EngineNetworks {
       const name = engineNetworkName(networkId);
       this.#holders.set(name, (this.#holders.get(name) ?? new Set()).add(taskId));
     }
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       for (const network of networks) await this.#provide(network);
     });
   }
@@ -48,7 +48,7 @@ export class EngineNetworks {
       if (holders.delete(taskId)) names.add(name);
       if (holders.size === 0) this.#holders.delete(name);
     }
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       for (const name of names) await this.#removeIfUnused(name);
     });
   }
@@ -56,7 +56,7 @@ export class EngineNetworks {
   /** Removes all networks of this node that are not held and have no container. @throws EngineError. */
   removeUnused(): Promise<void> {
     const filters = { label: [`${NODE_LABEL}=${this.#nodeId}`] };
-    return this.#inTurn(async () => {
+    return this.#serialize(async () => {
       const answer = await this.#engine.call("GET", "/networks", { query: { filters } });
       for (const network of listAt(answer)) await this.#removeIfUnused(textAt(network, "Name"));
     });
@@ -81,7 +81,7 @@ export class EngineNetworks {
       await this.#engine.call("DELETE", `/networks/${name}`);
     }
     try {
-      const body = describe(name, network, this.#nodeId, mustBeOpen);
+      const body = networkCreateBody(name, network, this.#nodeId, mustBeOpen);
       await this.#engine.call("POST", "/networks/create", { body });
     } catch (error) {
       // eslint-disable-next-line waggle/codes -- This is a text of the Docker Engine.
@@ -110,7 +110,12 @@ export class EngineNetworks {
   }
 }
 
-function describe(name: string, network: TaskNetwork, nodeId: string, isOpen: boolean): object {
+function networkCreateBody(
+  name: string,
+  network: TaskNetwork,
+  nodeId: string,
+  isOpen: boolean,
+): object {
   const { networkId, bridge, mtu, internal, ipv6 } = network;
   return {
     Name: name,

@@ -1,7 +1,7 @@
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { orAborted, orTimeout, withDeadline } from "@waggle/swarm-state/internal";
-import { atMost, untilAborted } from "../../base/waits.ts";
+import { createConcurrencyLimiter, untilAborted } from "../../base/waits.ts";
 import type { AgentClock } from "../../clock.ts";
 import { readText } from "../../system/files.ts";
 import type { EngineClient } from "../engine/client.ts";
@@ -36,16 +36,16 @@ interface History {
 
 /** Tracks when containers were paused for volume copies, and persists that for the next agent. */
 export class PauseRegistry {
-  readonly #parts: { readonly engine: EngineClient; readonly clock: AgentClock };
+  readonly #deps: { readonly engine: EngineClient; readonly clock: AgentClock };
   readonly #path: string | undefined;
   readonly #locks = new Map<string, { stop: AbortController; over: Promise<void> }>();
   readonly #stopping = new Set<string>();
   readonly #holds = new Set<{ id: string; over: Promise<void> }>();
-  readonly #inOrder = atMost(1);
+  readonly #inOrder = createConcurrencyLimiter(1);
   #histories = new Map<string, History>();
 
   constructor(engine: EngineClient, clock: AgentClock, directory: string | undefined) {
-    this.#parts = { engine, clock };
+    this.#deps = { engine, clock };
     this.#path = directory && join(directory, "pauses.json");
   }
 
@@ -66,14 +66,14 @@ export class PauseRegistry {
   }
 
   /** Acquires the pause lock for the containers. Then waits, with a deadline, for commands that are starting in them. */
-  async take(ids: readonly string[]): Promise<PauseLock> {
+  async acquire(ids: readonly string[]): Promise<PauseLock> {
     const other = ids.map((id) => this.#locks.get(id)).find((lock) => lock !== undefined);
-    if (other !== undefined) return other.over.then(() => this.take(ids));
+    if (other !== undefined) return other.over.then(() => this.acquire(ids));
     const [stop, over] = [new AbortController(), new AbortController()];
     for (const id of ids) this.#locks.set(id, { stop, over: untilAborted(over.signal) });
     if (ids.some((id) => this.#stopping.has(id))) stop.abort();
     const holds = [...this.#holds].filter(({ id }) => ids.includes(id)).map((hold) => hold.over);
-    await orTimeout(this.#parts.clock, PAUSE_DELAY_MS_MAX, Promise.all(holds));
+    await orTimeout(this.#deps.clock, PAUSE_DELAY_MS_MAX, Promise.all(holds));
     let released: Promise<boolean> | undefined;
     const free = (): void => {
       for (const id of ids) this.#locks.delete(id);
@@ -98,7 +98,7 @@ export class PauseRegistry {
 
   /** Records the start of a pause. Call it before the containers are frozen. @throws the system's error */
   begin(freezers: readonly Freezer[]): Promise<void> {
-    const startMs = this.#parts.clock.now();
+    const startMs = this.#deps.clock.now();
     for (const { id, file } of freezers) {
       const periods = [{ startMs, endMs: Number.MAX_SAFE_INTEGER }, ...this.periodsOf(id)];
       this.#histories.set(id, { file, periods: periods.slice(0, PAUSES_KEPT_MAX) });
@@ -119,7 +119,7 @@ export class PauseRegistry {
       return file === undefined ? [] : [{ id, file }];
     });
     const wereFrozen = await Promise.all(open.map((each) => this.#thaw(each).catch(() => false)));
-    const endMs = this.#parts.clock.now();
+    const endMs = this.#deps.clock.now();
     for (const { id } of open) {
       const periods = this.periodsOf(id).map((each, at) => (at > 0 ? each : { ...each, endMs }));
       this.#histories.set(id, { periods });
@@ -129,7 +129,7 @@ export class PauseRegistry {
   }
 
   async #thaw({ id, file }: Freezer): Promise<boolean> {
-    const { engine, clock } = this.#parts;
+    const { engine, clock } = this.#deps;
     const { freezerState, freezerValuesOf } = await import("./freezer.ts");
     if ((await freezerState(file)) === "thawed") return false;
     // The user may have paused it since.
@@ -144,7 +144,7 @@ export class PauseRegistry {
   /** Saves the pause history. No sync is needed: nothing is frozen after a machine crash. */
   #save(): Promise<void> {
     return this.#inOrder(async () => {
-      const oldMs = this.#parts.clock.now() - PAUSES_KEPT_MS;
+      const oldMs = this.#deps.clock.now() - PAUSES_KEPT_MS;
       for (const [id, { periods }] of this.#histories)
         if (periods.every(({ endMs }) => endMs < oldMs)) this.#histories.delete(id);
       if (this.#path === undefined) return;

@@ -28,11 +28,11 @@ export async function replaceSocket(
   folders: readonly string[] = USUAL_FOLDERS,
 ): Promise<readonly Mount[]> {
   const usual = folders.map((folder) => posix.join(folder, USUAL_NAME));
-  const known = await Promise.all([...usual, ...sockets].map(resolved));
+  const known = await Promise.all([...usual, ...sockets].map(resolveRealPath));
   const result: Mount[] = [];
   for (const mount of mounts) {
     const { type, readOnly } = mount;
-    const isSocket = type === "bind" && known.includes(await resolved(mount.source));
+    const isSocket = type === "bind" && known.includes(await resolveRealPath(mount.source));
     result.push(isSocket ? { ...mount, source: await replacement() } : mount);
     const target = posix.join(mount.target, USUAL_NAME);
     if ((await containsSocket(mount, folders)) && !mounts.some((other) => other.target === target))
@@ -51,6 +51,6 @@ async function containsSocket(
   return (await lstat(posix.join(source, USUAL_NAME)).catch(() => undefined))?.isSocket() === true;
 }
 
-function resolved(path: string): Promise<string> {
+function resolveRealPath(path: string): Promise<string> {
   return realpath(path).catch(() => posix.resolve("/", path));
 }

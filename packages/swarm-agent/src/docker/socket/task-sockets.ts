@@ -37,7 +37,7 @@ export class TaskSockets {
   readonly #options: TaskSocketsOptions;
   /** The socket's file name. It is derived from the API's path, so that a proxy to an outdated path is detected. */
   readonly #name: string;
-  readonly #inTurn = oneAtATime();
+  readonly #serialize = oneAtATime();
 
   constructor(options: TaskSocketsOptions) {
     this.#options = options;
@@ -89,7 +89,7 @@ export class TaskSockets {
   async #pathFor(taskId: string, target: string): Promise<string> {
     const path = join(await this.#options.files.folder(taskId), this.#name);
     // One at a time, so that tasks which start together share a process.
-    await this.#inTurn(() => this.#link(path, target)).catch((cause: unknown) => {
+    await this.#serialize(() => this.#link(path, target)).catch((cause: unknown) => {
       throw new ExecutorError("start-failed", textOf(cause), { cause });
     });
     return path;

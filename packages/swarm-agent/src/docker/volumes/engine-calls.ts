@@ -5,7 +5,7 @@ import { inspectContainer, listContainers, removeContainer } from "../engine/con
 import { isEngineUnreachable } from "../engine/errors.ts";
 import { deleteVolume, type EngineVolume } from "../engine/volumes.ts";
 import { TASK_LABEL } from "../labels.ts";
-import { HOLDER_LABEL } from "./helper-containers.ts";
+import { HELPER_LABEL } from "./helper-containers.ts";
 import { COPY_LABEL } from "./required-volumes.ts";
 
 /** The states of a container that has a process. */
@@ -18,7 +18,7 @@ export async function listRemovableContainers(
 ): Promise<string[]> {
   const containers = await listContainers(engine, { volume: [name] });
   for (const { id, status, labels } of containers) {
-    const isOurs = labels.has(TASK_LABEL) || labels.has(HOLDER_LABEL);
+    const isOurs = labels.has(TASK_LABEL) || labels.has(HELPER_LABEL);
     // The list can show a container as running for a moment after its end.
     const runs = RUNNING.includes(status) && (await inspectContainer(engine, id))?.isRunning;
     if (runs === true || !isOurs)
@@ -47,7 +47,7 @@ export async function removeVolume(engine: EngineClient, name: string): Promise<
 }
 
 /** The move attempt that created the volume. */
-export function copyOf(volume: EngineVolume): MoveAttempt | undefined {
+export function moveAttemptOf(volume: EngineVolume): MoveAttempt | undefined {
   const [moveId = "", attempt] = (volume.labels.get(COPY_LABEL) ?? "").split(".");
   return moveId === "" ? undefined : { moveId, attempt: Number(attempt) };
 }

@@ -4,17 +4,24 @@ import { orAborted, stagingVolumeName, validateArchiveStream } from "@waggle/swa
 import { listAt, textAt } from "../../base/json.ts";
 import type { AgentLogger } from "../../events.ts";
 import type { EngineClient } from "../engine/client.ts";
-import { cutOff, readBody } from "../engine/connection.ts";
+import { toTruncationError, readBody } from "../engine/connection.ts";
 import { listContainers, pathOf } from "../engine/containers.ts";
 import { createVolume, deleteVolume, inspectVolume, requireVolume } from "../engine/volumes.ts";
 import { checksumsOf, folderLike, peek, type PeekedArchive } from "./archives.ts";
-import { copyOf, isLater, removeVolume, rethrow, RUNNING, withCopyLabel } from "./engine-calls.ts";
+import {
+  moveAttemptOf,
+  isLater,
+  removeVolume,
+  rethrow,
+  RUNNING,
+  withCopyLabel,
+} from "./engine-calls.ts";
 import type { FolderVolumes } from "./folder-volumes.ts";
-import { HOLDER_FOLDER, HOLDER_LABEL, HelperContainers } from "./helper-containers.ts";
+import { HELPER_FOLDER, HELPER_LABEL, HelperContainers } from "./helper-containers.ts";
 import { afterAllAttempts, type VolumeLocks } from "./locks.ts";
 import { logFailure } from "./log-failure.ts";
 import { unusedMarkOf } from "./required-volumes.ts";
-import { contentPathOf, readStage, STAGE_LABEL } from "./staging-volume.ts";
+import { contentPathOf, readStagingVolume, STAGE_LABEL } from "./staging-volume.ts";
 import { syncFolder } from "./sync-folder.ts";
 
 /** The calls that need only the Engine's API. */
@@ -24,7 +31,7 @@ type EngineCalls = Pick<VolumeAccess, "inspect" | "read" | "checksums" | "write"
 export class EngineVolumes {
   readonly #engine: EngineClient;
   readonly #logger: AgentLogger;
-  readonly #holders: HelperContainers;
+  readonly #helpers: HelperContainers;
   readonly #locks: VolumeLocks;
   readonly #folders: FolderVolumes;
 
@@ -36,7 +43,7 @@ export class EngineVolumes {
   ) {
     this.#engine = engine;
     this.#logger = logger;
-    this.#holders = new HelperContainers({ engine, logger }, nodeId);
+    this.#helpers = new HelperContainers({ engine, logger }, nodeId);
     this.#locks = locks;
     this.#folders = folders;
   }
@@ -66,25 +73,25 @@ export class EngineVolumes {
       identity: `${textAt(info, "ID")} ${volume.createdAt}`,
       isLocal: volume.isLocal,
       labels: Object.fromEntries([...volume.labels].filter(([key]) => key !== STAGE_LABEL)),
-      moveId: copyOf(volume)?.moveId,
+      moveId: moveAttemptOf(volume)?.moveId,
       users: listAt(users).map((user) => String(listAt(user, "Names")[0]).replace(/^\//, "")),
     };
   }
 
   async *#read(name: string, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     const volume = await requireVolume(this.#engine, name, signal).catch(rethrow);
-    const holder = await this.#holders.open(name).catch(rethrow);
+    const helper = await this.#helpers.open(name).catch(rethrow);
     try {
-      const query = { path: `/${HOLDER_FOLDER}/${contentPathOf(volume)}` };
-      const response = await this.#engine.stream("GET", `${pathOf(holder)}/archive`, {
+      const query = { path: `/${HELPER_FOLDER}/${contentPathOf(volume)}` };
+      const response = await this.#engine.stream("GET", `${pathOf(helper)}/archive`, {
         query,
         signal,
       });
       yield* response as AsyncIterable<Buffer>;
     } catch (error) {
-      rethrow(cutOff(error));
+      rethrow(toTruncationError(error));
     } finally {
-      await this.#holders.close(holder);
+      await this.#helpers.close(helper);
     }
   }
 
@@ -119,7 +126,7 @@ export class EngineVolumes {
   ): Promise<void> {
     const existing = await inspectVolume(this.#engine, name, signal);
     if (existing === undefined) return;
-    const writer = copyOf(existing);
+    const writer = moveAttemptOf(existing);
     const isOfThisMove = writer?.moveId === options.moveId;
     if (isOfThisMove) await this.#requireUnused(name, options.moveId);
     const mayReplace = isOfThisMove ? isLater(options, writer) : options.replaces;
@@ -129,25 +136,25 @@ export class EngineVolumes {
 
   /** Lets the Engine unpack an archive into the volume. */
   async #fill(name: string, { first, whole }: PeekedArchive, signal: AbortSignal): Promise<void> {
-    const holder = await this.#holders.open(name);
+    const helper = await this.#helpers.open(name);
     const unpack = async (path: string, archive: AsyncIterable<Uint8Array>): Promise<void> => {
       const options = { query: { path }, archive, signal };
-      await readBody(await this.#engine.stream("PUT", `${pathOf(holder)}/archive`, options));
+      await readBody(await this.#engine.stream("PUT", `${pathOf(helper)}/archive`, options));
     };
     try {
-      await unpack(`/${HOLDER_FOLDER}`, whole);
+      await unpack(`/${HELPER_FOLDER}`, whole);
       // The Engine skips the entry for the root. But databases check the owner and mode of their folder.
       const describesRoot = first.name === "./" || first.name === ".";
-      if (describesRoot) await unpack("/", folderLike(first, `${HOLDER_FOLDER}/`));
+      if (describesRoot) await unpack("/", folderLike(first, `${HELPER_FOLDER}/`));
     } finally {
-      await this.#holders.close(holder);
+      await this.#helpers.close(helper);
     }
   }
 
   async #discard(name: string, moveId: string): Promise<void> {
     const volume = await inspectVolume(this.#engine, name);
-    if (volume === undefined || copyOf(volume)?.moveId !== moveId) return;
-    const stage = await readStage(volume);
+    if (volume === undefined || moveAttemptOf(volume)?.moveId !== moveId) return;
+    const stage = await readStagingVolume(volume);
     if (stage !== undefined) return this.#folders.remove(stage);
     await this.#requireUnused(name, moveId);
     await removeVolume(this.#engine, name);
@@ -159,8 +166,8 @@ export class EngineVolumes {
     if (name === stagingVolumeName(moveId)) return;
     const mark = await inspectVolume(this.#engine, unusedMarkOf(moveId));
     const containers = await listContainers(this.#engine, { volume: [name] });
-    const hasOnlyHolders = containers.every(({ labels }) => labels.has(HOLDER_LABEL));
-    if (mark !== undefined && hasOnlyHolders) return;
+    const hasOnlyHelpers = containers.every(({ labels }) => labels.has(HELPER_LABEL));
+    if (mark !== undefined && hasOnlyHelpers) return;
     throw new TaskAccessError(
       "failed",
       `tasks may have written to volume ${name} since this move brought it, so it is not deleted`,

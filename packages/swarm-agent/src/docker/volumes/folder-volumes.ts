@@ -23,7 +23,7 @@ import { checkDirectAccess } from "./direct-access.ts";
 import {
   contentPathOf,
   isHalfSwapped,
-  readStage,
+  readStagingVolume,
   setState,
   type StagingVolume,
   STAGE_LABEL,
@@ -41,7 +41,7 @@ export class FolderVolumes {
   readonly #locks: VolumeLocks;
   readonly #nodeId: string;
   /** The direct access check, cached while it runs and after it succeeds. */
-  #search: Promise<string | undefined> | undefined;
+  #accessCheck: Promise<string | undefined> | undefined;
 
   constructor(
     { engine, logger }: { engine: EngineClient; logger: AgentLogger },
@@ -71,13 +71,13 @@ export class FolderVolumes {
 
   /** Implements `VolumeFiles.obstacle`. A failure is not cached, because the user may fix its cause. */
   async obstacle(): Promise<string | undefined> {
-    this.#search ??= checkDirectAccess(this.#engine, this.#nodeId);
+    this.#accessCheck ??= checkDirectAccess(this.#engine, this.#nodeId);
     try {
-      const obstacle = await this.#search;
-      if (obstacle !== undefined) this.#search = undefined;
+      const obstacle = await this.#accessCheck;
+      if (obstacle !== undefined) this.#accessCheck = undefined;
       return obstacle;
     } catch (error) {
-      this.#search = undefined;
+      this.#accessCheck = undefined;
       return rethrow(error);
     }
   }
@@ -118,7 +118,7 @@ export class FolderVolumes {
   }
 
   /** Finishes the swaps that a crash has interrupted, and deletes the staging volumes that no move needs. Never rejects. */
-  async settle(): Promise<void> {
+  async recoverStagingVolumes(): Promise<void> {
     const volumes = await listVolumes(this.#engine, { label: STAGE_LABEL }).catch(
       logFailure(this.#logger, "list the volumes of interrupted moves"),
     );
@@ -129,7 +129,7 @@ export class FolderVolumes {
   }
 
   async #settleStage(volume: EngineVolume): Promise<void> {
-    const listed = await readStage(volume);
+    const listed = await readStagingVolume(volume);
     if (listed === undefined || this.#locks.isLocked(listed.name)) return;
     // The staging volume may have changed since the list was made, so it is read again under its lock.
     await this.#withStage(listed.copy.moveId, async (stage) => {
@@ -173,18 +173,18 @@ export class FolderVolumes {
     work: (stage: StagingVolume | undefined) => Promise<T>,
   ): Promise<T> {
     return this.#locks.withLock(stagingVolumeName(moveId), afterAllAttempts(moveId), async () =>
-      work(await this.#stageOf(moveId)),
+      work(await this.#findStagingVolume(moveId)),
     );
   }
 
-  async #stageOf(moveId: string): Promise<StagingVolume | undefined> {
+  async #findStagingVolume(moveId: string): Promise<StagingVolume | undefined> {
     const volume = await inspectVolume(this.#engine, stagingVolumeName(moveId));
-    return volume && readStage(volume);
+    return volume && readStagingVolume(volume);
   }
 
   /** @throws TaskAccessError `unavailable` if the current staging volume is not of an earlier attempt, or its swap has begun. */
   async #removeEarlierStage(options: VolumeStageOptions): Promise<void> {
-    const stage = await this.#stageOf(options.moveId);
+    const stage = await this.#findStagingVolume(options.moveId);
     if (stage === undefined) return;
     if (stage.state === "swapping" || !isLater(options, stage.copy))
       throw new TaskAccessError("unavailable", "another attempt has written the copy");
@@ -192,7 +192,7 @@ export class FolderVolumes {
   }
 
   async #removeIfStage(volume: EngineVolume): Promise<void> {
-    const stage = await readStage(volume);
+    const stage = await readStagingVolume(volume);
     if (stage !== undefined) await this.remove(stage);
   }
 }

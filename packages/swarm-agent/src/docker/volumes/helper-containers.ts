@@ -8,9 +8,9 @@ import { isRefusal } from "../engine/errors.ts";
 import { logFailure } from "./log-failure.ts";
 
 /** Where a helper container mounts its volume. */
-export const HOLDER_FOLDER = "volume";
+export const HELPER_FOLDER = "volume";
 /** Marks a helper container. Its value is the node id. */
-export const HOLDER_LABEL = "waggle.volume-holder";
+export const HELPER_LABEL = "waggle.volume-holder";
 
 const EMPTY_IMAGE = "waggle-empty";
 const EMPTY_ARCHIVE = new Uint8Array(1024);
@@ -61,13 +61,13 @@ export class HelperContainers {
     const mount = {
       Type: "volume",
       Source: volume,
-      Target: `/${HOLDER_FOLDER}`,
+      Target: `/${HELPER_FOLDER}`,
       VolumeOptions: { NoCopy: true },
     };
     const body = {
       Image: EMPTY_IMAGE,
       Cmd: ["none"],
-      Labels: { [HOLDER_LABEL]: this.#nodeId },
+      Labels: { [HELPER_LABEL]: this.#nodeId },
       HostConfig: { NetworkMode: "none", Mounts: [mount] },
     };
     return textAt(await this.#engine.call("POST", "/containers/create", { body }), "Id");
@@ -81,7 +81,7 @@ export class HelperContainers {
 
   /** Removes the helper containers that a crash has left. Call it only while none is open. */
   async #sweep(): Promise<void> {
-    const label = [`${HOLDER_LABEL}=${this.#nodeId}`];
+    const label = [`${HELPER_LABEL}=${this.#nodeId}`];
     for (const { id } of await listContainers(this.#engine, { label }))
       await removeContainer(this.#engine, id);
   }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Labels, MoveAttempt } from "@waggle/swarm-state";
 import { ignoreMissing, syncEntries } from "../../system/files.ts";
 import type { EngineVolume } from "../engine/volumes.ts";
-import { copyOf } from "./engine-calls.ts";
+import { moveAttemptOf } from "./engine-calls.ts";
 import { COPY_LABEL } from "./required-volumes.ts";
 
 /** Marks a staging volume. Its value is the name of the volume that the data are for. */
@@ -26,9 +26,9 @@ export interface StagingVolume {
 }
 
 /** Reads the state of a staging volume. `undefined` for any other volume. */
-export async function readStage(volume: EngineVolume): Promise<StagingVolume | undefined> {
+export async function readStagingVolume(volume: EngineVolume): Promise<StagingVolume | undefined> {
   const targetName = volume.labels.get(STAGE_LABEL) ?? "";
-  const copy = copyOf(volume);
+  const copy = moveAttemptOf(volume);
   if (targetName === "" || copy === undefined) return undefined;
   const { name, mountpoint } = volume;
   const folders = await namesIn(mountpoint);

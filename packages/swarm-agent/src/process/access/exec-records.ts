@@ -21,7 +21,7 @@ export function recordExec(file: string): readonly string[] {
 }
 
 /** Creates the folder for exec records. Call it before starting a program in the task: without the folder, {@link killExecs} does nothing. */
-export async function provideRecords({ execs }: TaskFiles): Promise<void> {
+export async function ensureExecRecordFolder({ execs }: TaskFiles): Promise<void> {
   // Not recursive: the folder of a removed task must not come back.
   await mkdir(execs, { mode: 0o700 }).catch(() => undefined);
 }

@@ -17,7 +17,7 @@ import type { LaunchSpec } from "../launch.ts";
 import { EXECS_PER_TASK_MAX } from "../limits.ts";
 import type { TaskFiles } from "../task-files.ts";
 import { readChildOutput } from "./child-output.ts";
-import { EXEC_VARIABLE, killExecs, provideRecords, recordExec } from "./exec-records.ts";
+import { EXEC_VARIABLE, killExecs, ensureExecRecordFolder, recordExec } from "./exec-records.ts";
 import { startCommand, type StartedCommand, type WantedStreams } from "./start-command.ts";
 import { TERMINAL_NAME_FD, inTerminal, readTerminalName, resizeTerminal } from "./terminal.ts";
 
@@ -42,13 +42,13 @@ export async function execInProcess(
   const record = join(files.execs, randomUUID());
   const plain = await planExec(context, command, record);
   const invocation = command.tty ? await inTerminal(plain, command.size) : plain;
-  await reserveRecord(files);
+  await checkExecLimit(files);
   signal.throwIfAborted();
   const started = await startCommand(invocation, command).catch((cause: unknown) => {
     throw new TaskAccessError("failed", `could not start the command: ${textOf(cause)}`, { cause });
   });
   const streams = connectStreams(started, command, { input, clock, signal, hangsUp: true });
-  const exited = exitCodeOf(started.child).finally(() =>
+  const exited = waitForExitCode(started.child).finally(() =>
     rm(record, { force: true }).catch(() => undefined),
   );
   await context.assertRunning().catch(async (error: unknown) => {
@@ -59,7 +59,7 @@ export async function execInProcess(
   return { ...streams, exitCode: () => orAborted(exited, signal) };
 }
 
-interface Connecting extends Pick<ExecContext, "clock" | "signal"> {
+interface StreamOptions extends Pick<ExecContext, "clock" | "signal"> {
   readonly input: AsyncIterable<Uint8Array>;
   /** Whether `signal` also hangs up the terminal. */
   readonly hangsUp: boolean;
@@ -69,14 +69,14 @@ interface Connecting extends Pick<ExecContext, "clock" | "signal"> {
 export function connectStreams(
   started: StartedCommand,
   wanted: WantedStreams,
-  connecting: Connecting,
+  options: StreamOptions,
 ): CommandStreams {
   const { child, stdin } = started;
-  const output = readChildOutput(started, connecting.clock);
+  const output = readChildOutput(started, options.clock);
   const terminal = wanted.tty ? readTerminalName(child.stdio[TERMINAL_NAME_FD] as Readable) : "";
-  disconnectOnAbort(started, wanted, connecting);
+  disconnectOnAbort(started, wanted, options);
   // A command need not read all of its input.
-  if (wanted.stdin && stdin !== null) pipeline(connecting.input, stdin).catch(() => undefined);
+  if (wanted.stdin && stdin !== null) pipeline(options.input, stdin).catch(() => undefined);
   return {
     output,
     resize: async (size) => {
@@ -123,15 +123,15 @@ async function planExec(
   };
 }
 
-async function reserveRecord(files: TaskFiles): Promise<void> {
-  await provideRecords(files);
+async function checkExecLimit(files: TaskFiles): Promise<void> {
+  await ensureExecRecordFolder(files);
   if ((await readdir(files.execs)).length < EXECS_PER_TASK_MAX) return;
   const message = `${EXECS_PER_TASK_MAX} commands already run in this task: end one of them`;
   throw new TaskAccessError("unavailable", message);
 }
 
 /** Resolves to the exit code, or to 128 plus the signal number, as in a shell. Never rejects. */
-function exitCodeOf(child: ChildProcess): Promise<number> {
+function waitForExitCode(child: ChildProcess): Promise<number> {
   return new Promise((resolve) => {
     child.once("exit", (code, signal) =>
       resolve(code ?? 128 + constants.signals[signal ?? "SIGKILL"]),
@@ -144,7 +144,7 @@ function exitCodeOf(child: ChildProcess): Promise<number> {
 function disconnectOnAbort(
   started: StartedCommand,
   { tty, stdin, stdout, stderr }: WantedStreams,
-  { signal, hangsUp }: Connecting,
+  { signal, hangsUp }: StreamOptions,
 ): void {
   const { child } = started;
   const streams = [started.stdin, started.stdout, started.stderr].filter(

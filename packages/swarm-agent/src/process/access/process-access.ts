@@ -2,7 +2,7 @@ import { TaskAccessError } from "@waggle/swarm-state";
 import type { ContainerSpec, Task, TaskAccess } from "@waggle/swarm-state";
 import { NOT_STARTED, textOf } from "../../errors.ts";
 import type { LaunchSpec } from "../launch.ts";
-import { EXEC_VARIABLE, provideRecords } from "./exec-records.ts";
+import { EXEC_VARIABLE, ensureExecRecordFolder } from "./exec-records.ts";
 import { type ExecContext, execInProcess } from "./exec.ts";
 import type { TaskView } from "./task-view.ts";
 
@@ -31,7 +31,7 @@ export function createProcessAccess(options: ProcessAccessOptions): TaskAccess {
   };
   const view = async (): Promise<TaskView> => {
     const { enter } = await plan({ command: ["/bin/sh"], dir: "/" });
-    await provideRecords(files);
+    await ensureExecRecordFolder(files);
     // The marker variable gets the copy killed with the task, so that it cannot keep secrets and namespaces alive.
     return { enter: ["/usr/bin/env", `${EXEC_VARIABLE}=${files.directory}`, ...enter], signal };
   };

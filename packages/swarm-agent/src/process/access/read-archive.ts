@@ -25,7 +25,7 @@ interface Source {
 /** Describes a file by its entry in an archive, which is the same on all systems. @throws TaskAccessError */
 export async function statPath(view: TaskView, path: string): Promise<PathStat> {
   const source = await findSource(view, path);
-  for await (const { header } of entriesOf(view, source, ["--no-recursion"])) {
+  for await (const { header } of readTarEntries(view, source, ["--no-recursion"])) {
     const { type, size, mode, mtime } = header;
     return {
       name: source.name,
@@ -42,7 +42,7 @@ export async function statPath(view: TaskView, path: string): Promise<PathStat> 
 export async function* readArchive(view: TaskView, path: string): AsyncGenerator<Uint8Array> {
   const source = await findSource(view, path);
   const rename = (name: string): string => source.name + name.slice(source.member.length);
-  for await (const entry of entriesOf(view, source, [])) {
+  for await (const entry of readTarEntries(view, source, [])) {
     const { type, name, linkname } = entry.header;
     const link = type === "link" ? { linkname: rename(linkname) } : {};
     yield* entry.encode({ name: rename(name), ...link });
@@ -64,7 +64,7 @@ async function findSource(view: TaskView, given: string): Promise<Source> {
   return { folder: dirname(path), member: `./${name}`, name };
 }
 
-async function* entriesOf(
+async function* readTarEntries(
   view: TaskView,
   { folder, member }: Source,
   options: readonly string[],

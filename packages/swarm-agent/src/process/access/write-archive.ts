@@ -104,7 +104,7 @@ class Destination {
     for (const part of parts) {
       const isInNewFolder: boolean = this.#enter(name, path, kind) === "new-folder";
       path = path === "" ? part : `${path}/${part}`;
-      kind = this.#kinds.get(path) ?? (isInNewFolder ? "none" : await this.#look(path));
+      kind = this.#kinds.get(path) ?? (isInNewFolder ? "none" : await this.#probeKind(path));
     }
     return { path, kind };
   }
@@ -118,7 +118,7 @@ class Destination {
     return result;
   }
 
-  async #look(path: string): Promise<Kind> {
+  async #probeKind(path: string): Promise<Kind> {
     const quoted = quote(`./${path}`);
     const line = `if [ -L ${quoted} ]; then printf link; elif [ -d ${quoted} ]; then printf folder; elif [ -e ${quoted} ]; then printf file; else printf none; fi`;
     return (await this.#shell.run(line)) as Kind;

@@ -134,8 +134,8 @@ export class LogCollector {
   openFiles(): Promise<LogFiles> {
     return this.#exclusively(async () => ({
       generation: this.#generation,
-      previous: await openIfThere(this.#previousPath),
-      current: await openIfThere(this.#currentPath),
+      previous: await openIfExists(this.#previousPath),
+      current: await openIfExists(this.#currentPath),
       currentBytes: (this.#state ??= await this.#recover()).logBytes,
     }));
   }
@@ -191,7 +191,7 @@ export class LogCollector {
     }
     const logBytes = await this.#append(state, lines);
     await this.#save({ offsets, logBytes });
-    await this.#cutRaw();
+    await this.#truncateRaw();
     return lines.length;
   }
 
@@ -200,7 +200,7 @@ export class LogCollector {
     from: number,
     final: boolean,
   ): Promise<{ readonly lines: readonly LogLine[]; readonly offset: number }> {
-    const file = await openIfThere(this.#options[stream], "r+");
+    const file = await openIfExists(this.#options[stream], "r+");
     if (file === undefined) return { lines: [], offset: 0 };
     try {
       const { size } = await file.stat();
@@ -262,11 +262,11 @@ export class LogCollector {
     return to;
   }
 
-  async #cutRaw(): Promise<void> {
+  async #truncateRaw(): Promise<void> {
     for (const stream of streams) {
       const state = this.#state;
       if (state === undefined || state.offsets[stream] < this.#limits.rawTruncateBytes) continue;
-      const file = await openIfThere(this.#options[stream], "r+");
+      const file = await openIfExists(this.#options[stream], "r+");
       if (file === undefined) continue;
       try {
         if (fstatSync(file.fd).size !== state.offsets[stream]) continue;
@@ -296,7 +296,7 @@ export class LogCollector {
   }
 }
 
-function openIfThere(path: string, flags = "r"): Promise<FileHandle | undefined> {
+function openIfExists(path: string, flags = "r"): Promise<FileHandle | undefined> {
   return open(path, flags).catch(ignoreMissing);
 }
 

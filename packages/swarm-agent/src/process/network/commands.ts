@@ -28,7 +28,7 @@ export function vethCommands(
 /** Input for `ip -batch` in the namespace. */
 export function addressCommands(networks: readonly TaskNetwork[]): string {
   const [first] = networks;
-  const hasWayOut = first?.internal === false;
+  const hasDefaultRoute = first?.internal === false;
   return toLines([
     "link set lo up",
     ...networks.flatMap(({ address, subnet, mtu }, index) => [
@@ -37,20 +37,20 @@ export function addressCommands(networks: readonly TaskNetwork[]): string {
       `link set eth${index} up`,
       `address add ${address}/${subnet.replace(/.*\//, "")} dev eth${index}`,
     ]),
-    ...(hasWayOut ? [`route add default via ${first.gateway} dev eth0`] : []),
+    ...(hasDefaultRoute ? [`route add default via ${first.gateway} dev eth0`] : []),
     ...ipv6Commands(networks),
   ]);
 }
 
 /** Commands that configure IPv6. The addresses are unique, so duplicate address detection is skipped. */
 function ipv6Commands(networks: readonly TaskNetwork[]): string[] {
-  const wayOut = networks.find(({ ipv6, internal }) => ipv6 !== undefined && !internal);
+  const defaultNetwork = networks.find(({ ipv6, internal }) => ipv6 !== undefined && !internal);
   return networks.flatMap((network, index) => {
     if (network.ipv6 === undefined) return [];
     const { address, subnet, gateway } = network.ipv6;
     return [
       `address add ${address}/${subnet.replace(/.*\//, "")} dev eth${index} nodad`,
-      ...(network === wayOut ? [`route add default via ${gateway} dev eth${index}`] : []),
+      ...(network === defaultNetwork ? [`route add default via ${gateway} dev eth${index}`] : []),
     ];
   });
 }

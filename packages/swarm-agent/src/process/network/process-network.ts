@@ -3,7 +3,7 @@ import type { Task } from "@waggle/swarm-state";
 import { failAs, startFailed, textOf, withoutOverlay, withoutRelay } from "../../errors.ts";
 import { RESOLVER_FILE, readResolverOfNode } from "../../execution/resolver-file.ts";
 import type { StepOptions } from "../../executor.ts";
-import { inOrder, type TaskNetworks, type TaskRelay } from "../../task-networks.ts";
+import { sortInternalLast, type TaskNetworks, type TaskRelay } from "../../task-networks.ts";
 import { resolveCommand } from "../command.ts";
 import { resolverFile } from "./commands.ts";
 import { createNamespace, namespaceFile, removeNamespace } from "./namespace.ts";
@@ -46,10 +46,10 @@ export interface ProcessNetworkOptions {
 
 export function createProcessNetwork(options: ProcessNetworkOptions): ProcessNetwork {
   if (options.task.relayNetworkIds !== undefined) return behindRelay(options);
-  return options.task.addresses === undefined ? ofNode : new NamespaceNetwork(options);
+  return options.task.addresses === undefined ? hostNetwork : new NamespaceNetwork(options);
 }
 
-const ofNode: ProcessNetwork = {
+const hostNetwork: ProcessNetwork = {
   join: () => Promise.resolve(),
   create: () => Promise.resolve([]),
   enter: () => Promise.resolve([]),
@@ -60,7 +60,7 @@ const ofNode: ProcessNetwork = {
 /** The network of a task behind the relay. The process runs in the node's own network, and listens on the ports in its variables. */
 function behindRelay({ task, relay }: ProcessNetworkOptions): ProcessNetwork {
   return {
-    ...ofNode,
+    ...hostNetwork,
     join: async (options) => {
       if (relay === undefined) throw withoutRelay();
       await storeVariables(relay.variablesFile, await relay.tasks.variables(task, options));
@@ -98,7 +98,7 @@ class NamespaceNetwork implements ProcessNetwork {
 
   async create(options: StepOptions): Promise<readonly string[]> {
     const { task } = this.#options;
-    const networks = inOrder(await this.#networks().join(task, options));
+    const networks = sortInternalLast(await this.#networks().join(task, options));
     try {
       const text = resolverFile(networks, await readResolverOfNode(), task.spec.container.dns);
       await writeFile(this.#options.resolverFile, text);

@@ -72,9 +72,9 @@ test("only the checks outside of pauses stop a task, also if the Engine's log ha
 
 test("a pause waits for another that has one of its containers", async () => {
   const { earlier: pauses } = await running();
-  const first = await pauses.take(["a", "b"]);
+  const first = await pauses.acquire(["a", "b"]);
   const taken: string[] = [];
-  for (const id of ["b", "c"]) void pauses.take([id]).then(() => taken.push(id));
+  for (const id of ["b", "c"]) void pauses.acquire([id]).then(() => taken.push(id));
   await settle();
   expect(taken).toEqual(["c"]);
   await first.release();
@@ -84,22 +84,22 @@ test("a pause waits for another that has one of its containers", async () => {
 
 test("a stop ends the pause of its container, and allows no further one", async () => {
   const { earlier: pauses } = await running();
-  const first = await pauses.take(["a", "b"]);
+  const first = await pauses.acquire(["a", "b"]);
   await pauses.whileStopping("a", async () => {
     expect(first.signal.aborted).toBe(true);
     await first.release();
-    const second = await pauses.take(["a"]);
+    const second = await pauses.acquire(["a"]);
     expect(second.signal.aborted).toBe(true);
     await second.release();
   });
-  expect((await pauses.take(["a"])).signal.aborted).toBe(false);
+  expect((await pauses.acquire(["a"])).signal.aborted).toBe(false);
 });
 
 test("a pause waits for commands that are starting, and later commands wait for the pause", async () => {
   const { earlier: pauses } = await running();
   const [first, second] = [await pauses.holdOff("a", never), await pauses.holdOff("a", never)];
   const events: string[] = [];
-  const turn = pauses.take(["a", "b"]).finally(() => events.push("pause"));
+  const lock = pauses.acquire(["a", "b"]).finally(() => events.push("pause"));
   for (const id of ["b", "c"]) void pauses.holdOff(id, never).then(() => events.push(id));
   first();
   await settle();
@@ -107,7 +107,7 @@ test("a pause waits for commands that are starting, and later commands wait for 
   second();
   await settle();
   expect(events).toEqual(["c", "pause"]);
-  await (await turn).release();
+  await (await lock).release();
   await settle();
   expect(events).toEqual(["c", "pause", "b"]);
 });
@@ -115,14 +115,14 @@ test("a pause waits for commands that are starting, and later commands wait for 
 test("a command whose start hangs delays a pause only for a limited time", async () => {
   const { clock, earlier: pauses } = await running();
   await pauses.holdOff("a", never);
-  const turn = pauses.take(["a"]);
+  const lock = pauses.acquire(["a"]);
   await clock.advance(PAUSE_DELAY_MS_MAX);
-  expect((await turn).signal.aborted).toBe(false);
+  expect((await lock).signal.aborted).toBe(false);
 });
 
 test("a command stops waiting for a pause when its client leaves", async () => {
   const { earlier: pauses } = await running();
-  await pauses.take(["a"]);
+  await pauses.acquire(["a"]);
   const client = new AbortController();
   const waiting = pauses.holdOff("a", client.signal);
   client.abort(new Error("the client has left"));

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { packed, unpacked } from "../../../src/docker/copies/records.ts";
+import { encodeWireRecords, decodeWireRecords } from "../../../src/docker/copies/records.ts";
 import {
   receiveStore,
   recordsOfStore,
@@ -28,7 +28,7 @@ async function openStore() {
       yield await edit(record);
   }
   const transfer = (edit: Edit = (record) => record) =>
-    receiveStore(moved, unpacked(packed(edited(edit))), () => undefined);
+    receiveStore(moved, decodeWireRecords(encodeWireRecords(edited(edit))), () => undefined);
   const leftovers = () => readdirSync(copies.root).filter((name) => name.startsWith("moved"));
   return { ...copies, states, moved, transfer, leftovers };
 }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { DeltaChain } from "../../../src/docker/copies/points/delta-chain.ts";
 import { changesOfPoint } from "../../../src/docker/copies/points/rewind.ts";
-import { packed, unpacked } from "../../../src/docker/copies/records.ts";
+import { encodeWireRecords, decodeWireRecords } from "../../../src/docker/copies/records.ts";
 import { CopyStore } from "../../../src/docker/copies/copy-store.ts";
 import { unpackStore } from "../../../src/docker/copies/unpack.ts";
 import { run } from "../../support/file-kinds.ts";
@@ -39,7 +39,9 @@ test.each(["before-revision-2", "before-revision-3"])(
     expect(points).toHaveLength(4);
 
     const pointId = points.find((each) => each.name === point)!.id;
-    const changes = unpacked(packed(changesOfPoint(source, { pointId, name }, ignoreProgress)));
+    const changes = decodeWireRecords(
+      encodeWireRecords(changesOfPoint(source, { pointId, name }, ignoreProgress)),
+    );
     const target = await CopyStore.open(join(root, "target"), ignoreProgress);
     await target.receive(changes, { isTemporary: true, isThorough: true });
     const [stage] = await unpackStore(

@@ -217,7 +217,7 @@ test("a failed clean-up is logged", async () => {
   const { root, folders, logger, stage, quietly } = await setup();
   await quietly(stage);
   await new FaultyDisk(root).run(
-    () => folders.settle(),
+    () => folders.recoverStagingVolumes(),
     () => true,
   );
   expect(JSON.stringify(logger.warn.mock.calls)).toMatch(/could not clean up.*EIO/);

@@ -112,18 +112,18 @@ function create(tx: Transaction, request: AttachmentRequest, nowMs: number): Att
     throw new ControlError("already-exists", `the id ${request.id} is in use`);
   const network = findNetwork(tx, request.network);
   if (network === undefined) return null;
-  refuseUnable(node, network);
+  requireAttachable(node, network);
 
-  const book = new AddressAllocator(tx, nowMs);
+  const allocator = new AddressAllocator(tx, nowMs);
   const take = (holderId: string): string => {
-    const taken = book.takeOne(network.id, holderId);
-    if (taken === undefined) throw precondition(book.explain([network.id]));
+    const taken = allocator.takeOne(network.id, holderId);
+    if (taken === undefined) throw precondition(allocator.explain([network.id]));
     return taken.address;
   };
   const networkId = network.id;
   const address =
     request.address === undefined ? take(request.id) : checkAddress(tx, network, request.address);
-  book.reserve({ networkId, address });
+  allocator.reserve({ networkId, address });
   const own = isInNetwork(node, networkId) ? [] : [{ networkId, address: take(node.id) }];
   const attachment = { id: request.id, networkId, address, aliases: request.aliases };
   tx.update({
@@ -142,7 +142,7 @@ function findNetwork(view: View, text: string): Network | undefined {
   return second === undefined ? first : undefined;
 }
 
-function refuseUnable(node: Node, network: Network): void {
+function requireAttachable(node: Node, network: Network): void {
   if (!network.spec.attachable) {
     throw precondition(
       `network ${network.spec.name} not manually attachable: only networks that were created with --attachable take containers`,

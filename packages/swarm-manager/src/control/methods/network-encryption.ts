@@ -14,10 +14,10 @@ export function withSwarmEncryption(view: View, spec: NetworkSpec): NetworkSpec 
  * @throws ControlError `failed-precondition` if a node would lose its networks.
  */
 export function encryptAllNetworks(tx: Transaction): void {
-  const unable = [...tx.list("node")].filter(lacksWireGuard).map(({ id }) => id);
-  if (unable.length > 0) {
+  const nodesWithoutWireGuard = [...tx.list("node")].filter(lacksWireGuard).map(({ id }) => id);
+  if (nodesWithoutWireGuard.length > 0) {
     throw precondition(
-      `These nodes have no WireGuard, and would lose their networks: ${nodeNames(tx, unable)}. Nothing changed.` +
+      `These nodes have no WireGuard, and would lose their networks: ${nodeNames(tx, nodesWithoutWireGuard)}. Nothing changed.` +
         " `swarm-node doctor network` names what they lack; for most, install wireguard-tools and restart the node.",
     );
   }

@@ -22,20 +22,20 @@ export function ipv6Fields(
   spec: NetworkSpec,
   subnet: Subnet,
 ): Pick<Network, "ipv6Subnet" | "overIpv6"> {
-  const between = areNodesIpv6(view) ? { overIpv6: true } : {};
+  const underlay = areNodesIpv6(view) ? { overIpv6: true } : {};
   if (spec.ipv6 !== true) {
     if (spec.ipv6Subnet !== undefined) throw invalid("a network with ipv6Subnet needs ipv6");
-    return between;
+    return underlay;
   }
   if (Number(spec.driver.options["com.docker.network.driver.mtu"]) < IPV6_MTU_MIN)
     throw invalid(`a network with IPv6 needs an MTU of at least ${IPV6_MTU_MIN}`);
-  if (spec.ipv6Subnet === undefined) return { ...between, ipv6Subnet: freeSubnet(view, id) };
+  if (spec.ipv6Subnet === undefined) return { ...underlay, ipv6Subnet: allocateSubnet(view, id) };
   const ipv6Subnet = formatIpv6Subnet(readSubnet(spec.ipv6Subnet, subnet));
   refuseOverlap(view, ipv6Subnet);
-  return { ...between, ipv6Subnet };
+  return { ...underlay, ipv6Subnet };
 }
 
-function freeSubnet(view: View, networkId: string): string {
+function allocateSubnet(view: View, networkId: string): string {
   const chosen = chooseIpv6Subnet(networkId, (subnet) => isFree(view, subnet));
   if (chosen !== undefined) return chosen;
   throw precondition(

@@ -78,7 +78,7 @@ export const networkWrites: WriteMethods<Pick<CoreWrites, "createNetwork" | "rem
     request: record<Parameters<CoreWrites["removeNetwork"]>[0]>({ id: requestId }),
     run: ({ store }, { id }) =>
       store.update((tx) => {
-        refuseRemoval(tx, requireObject(tx, "network", id));
+        requireNetworkUnused(tx, requireObject(tx, "network", id));
         tx.delete("network", id);
       }),
   },
@@ -122,7 +122,7 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses
     kind: "network",
     id,
     spec: withSwarmEncryption(tx, spec),
-    vxlanId: freeVxlanId(tx, id),
+    vxlanId: allocateVxlanId(tx, id),
     subnet: formatSubnet(subnet),
     engineRange: formatSubnet({ ...engineRange, size: engineSize }),
     ...ipv6Fields(tx, id, spec, subnet),
@@ -130,7 +130,7 @@ function createNetwork(tx: Transaction, id: string, spec: NetworkSpec, addresses
 }
 
 /** Allocates a VXLAN id. The search does not start at the lowest: nodes may still use the id of a removed network, until its last tasks have stopped. */
-function freeVxlanId(view: View, networkId: string): number {
+function allocateVxlanId(view: View, networkId: string): number {
   const count = VXLAN_ID_MAX - VXLAN_ID_MIN + 1;
   for (let at = parseInt(networkId.slice(-8), 36) % count; ; at = (at + 1) % count) {
     const id = VXLAN_ID_MIN + at;
@@ -143,7 +143,7 @@ function freeVxlanId(view: View, networkId: string): number {
  * Checks that a network can be removed. Tasks that will be stopped do not count, because `docker stack rm` removes networks directly after their services.
  * @throws ControlError `failed-precondition` while the network is in use.
  */
-export function refuseRemoval(view: View, { id, spec }: Network): void {
+export function requireNetworkUnused(view: View, { id, spec }: Network): void {
   for (const service of view.listBy("service", "network", id))
     throw precondition(
       spec.ingress

@@ -83,7 +83,10 @@ export function withIdPrefix<K extends ObjectKind>(
     }
   }
   if (prefixes === undefined) return undefined;
-  return { size: 0, lists: (after) => shortest(prefixes).map((prefix) => list(prefix, after)) };
+  return {
+    size: 0,
+    lists: (after) => removeRedundantPrefixes(prefixes).map((prefix) => list(prefix, after)),
+  };
 }
 
 /** Objects whose name starts with one of the prefixes, in any case. */
@@ -94,7 +97,7 @@ export function withNamePrefix<K extends ObjectKind>(
 ): Candidates<ObjectOf<K>> | undefined {
   // The empty prefix also matches nodes without a name, which are not in the index.
   if (prefixes === undefined || prefixes.includes("")) return undefined;
-  const folded = shortest(prefixes.map((prefix) => prefix.toLowerCase()));
+  const folded = removeRedundantPrefixes(prefixes.map((prefix) => prefix.toLowerCase()));
   return {
     size: 0,
     lists: () => folded.map((prefix) => [...view.listByNamePrefix(kind, prefix)].sort(byId)),
@@ -102,7 +105,7 @@ export function withNamePrefix<K extends ObjectKind>(
 }
 
 /** Sorts prefixes and leaves out those that start with another one. So no object is found twice. */
-function shortest(prefixes: readonly string[]): readonly string[] {
+function removeRedundantPrefixes(prefixes: readonly string[]): readonly string[] {
   const kept: string[] = [];
   for (const prefix of [...prefixes].sort()) {
     const last = kept.at(-1);

@@ -171,12 +171,12 @@ export async function readUsage(
       if (object.kind === "node" || object.kind === "task") since.add(object.kind, object.id);
   });
   try {
-    const survey = new ObjectScan(["node", "task"]);
-    for (let isFirst = true; !survey.isDone; isFirst = false) {
+    const scan = new ObjectScan(["node", "task"]);
+    for (let isFirst = true; !scan.isDone; isFirst = false) {
       const portion = new MutableChangedIds();
-      survey.next(view, (kind, id) => portion.add(kind, id));
+      scan.next(view, (kind, id) => portion.add(kind, id));
       const { nodes, tasks, services } = portion;
-      table.update(view, { nodes, tasks, services, portion: { isFirst, isLast: survey.isDone } });
+      table.update(view, { nodes, tasks, services, portion: { isFirst, isLast: scan.isDone } });
       await pause();
     }
     table.update(view, isRestored ? undefined : since);

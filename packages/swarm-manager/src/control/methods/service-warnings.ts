@@ -61,15 +61,15 @@ function warningsOfNetworks(view: View, spec: ServiceSpec): readonly string[] {
 function hostnameWarnings(view: View, { name, task }: ServiceSpec): readonly string[] {
   const { image, hostname } = task.container;
   if (hostname === "" || executorFor(image) !== "process") return [];
-  let unable = 0;
+  let unsupportedNodes = 0;
   for (const node of view.list("node")) {
     const { executors = [], features = [] } = node.description?.engine ?? {};
     const mayRun = executors.includes("process") && meetsConstraints(node, task);
-    if (mayRun && !features.includes(HOSTNAME_FEATURE)) unable += 1;
+    if (mayRun && !features.includes(HOSTNAME_FEATURE)) unsupportedNodes += 1;
   }
-  if (unable === 0) return [];
+  if (unsupportedNodes === 0) return [];
   return [
-    `On ${unable} of the nodes, the host name of ${name} is only the variable HOSTNAME. A process gets a real one from` +
+    `On ${unsupportedNodes} of the nodes, the host name of ${name} is only the variable HOSTNAME. A process gets a real one from` +
       " nodes that run this release as root on Linux, with util-linux.",
   ];
 }

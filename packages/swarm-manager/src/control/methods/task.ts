@@ -27,7 +27,7 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
       limit === undefined &&
       smallestCandidateSet(view, "task", candidates).size > TASKS_PER_LIST_SLICE_MAX;
     if (isLong && clock !== undefined)
-      return afterOtherLists(store, () => readInSlices(store, clock, selection));
+      return enqueueListRead(store, () => readInSlices(store, clock, selection));
     const matches = createMatcher(view, selection);
     return readList(view, "task", { candidates, matches, after, limit });
   },
@@ -37,7 +37,7 @@ export const taskReads: ReadMethods<Pick<CoreReads, "listTasks" | "getTask">> = 
 const listQueues = new WeakMap<SwarmStore, ReturnType<typeof oneAtATime>>();
 
 /** Serializes the reads of long lists, so that they need only one fork of the state and leave the others to `explain` and plans. */
-function afterOtherLists(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
+function enqueueListRead(store: SwarmStore, read: () => Promise<Task[]>): Promise<Task[]> {
   const enqueue = listQueues.get(store) ?? oneAtATime();
   listQueues.set(store, enqueue);
   return enqueue(read);

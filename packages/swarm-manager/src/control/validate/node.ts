@@ -6,7 +6,7 @@ import type { MembershipPort } from "../../ports/membership.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost, recoveryOptions } from "../../rules/volume-advice.ts";
-import { firstFew, namedNode } from "../../rules/format.ts";
+import { abbreviateList, namedNode } from "../../rules/format.ts";
 import { NODE_LABEL_NAME_LENGTH_MAX } from "../limits.ts";
 
 /** Checks a node spec on its own. @throws ControlError `invalid-argument` */
@@ -82,7 +82,7 @@ export function requireNoVolumes(view: Transaction, node: Node): void {
   const volumes = [...view.listBy("volume", "node", node.id), ...lastCopies];
   const [first] = volumes;
   if (first === undefined) return;
-  const names = firstFew(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
+  const names = abbreviateList(volumes, NAMED_VOLUMES_MAX, ({ name }) => `volume ${name}`);
   throw precondition(
     `node ${namedNode(view, node.id).name} has the data of ${names}. Nothing changed. The ways out: ` +
       `${recoveryOptions(view, first, view.nowMs).join(" ")} Or remove the node with --force, and tasks wait for this data.`,

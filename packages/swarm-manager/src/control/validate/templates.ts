@@ -10,7 +10,7 @@ export function withValidTemplates(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
 ): ServiceSpec {
-  return refusing("ContainerSpec", () => withTemplates(spec, before));
+  return withTemplateErrors("ContainerSpec", () => withTemplates(spec, before));
 }
 
 /** Warns about strings with double braces that are not valid templates. They stay plain text, but may be typos, so the warning gives the reason. */
@@ -27,10 +27,12 @@ export function templateWarnings(spec: ServiceSpec): readonly string[] {
 /** Validates the template of a secret or config. @throws ControlError `invalid-argument` */
 export function validateFileTemplate(kind: "secret" | "config", spec: FileContent): void {
   if (spec.templating === undefined) return;
-  refusing(`the template of ${kind} ${spec.name}`, () => checkFileTemplate(atob(spec.data)));
+  withTemplateErrors(`the template of ${kind} ${spec.name}`, () =>
+    checkFileTemplate(atob(spec.data)),
+  );
 }
 
-function refusing<T>(subject: string, check: () => T): T {
+function withTemplateErrors<T>(subject: string, check: () => T): T {
   try {
     return check();
   } catch (error) {

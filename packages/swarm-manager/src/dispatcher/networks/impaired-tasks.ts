@@ -2,10 +2,10 @@ import type { NetworkMember, Task, View } from "@waggle/swarm-state";
 import { impairmentOf } from "../../planner/node-conditions.ts";
 import { describeTask } from "./describe.ts";
 
-interface Impaired {
+interface ImpairedGroup {
   readonly taskIds: Set<string>;
   /** Whether these tasks are out of load balancing, because their service has a ready task that is not impaired. */
-  isSpared: boolean;
+  isExcluded: boolean;
 }
 
 /**
@@ -13,7 +13,7 @@ interface Impaired {
  * If all ready tasks are impaired they stay in, because they may still respond.
  */
 export class ImpairedTasks {
-  readonly #byService = new Map<string, Impaired>();
+  readonly #byService = new Map<string, ImpairedGroup>();
   /** Services with impaired tasks, of which a task has changed. */
   readonly #changed = new Set<string>();
 
@@ -27,10 +27,10 @@ export class ImpairedTasks {
       impaired?.taskIds.delete(id);
       return member;
     }
-    impaired ??= { taskIds: new Set(), isSpared: hasSoundTask(view, serviceId) };
+    impaired ??= { taskIds: new Set(), isExcluded: hasUnimpairedTask(view, serviceId) };
     this.#byService.set(serviceId, impaired);
     impaired.taskIds.add(id);
-    return impaired.isSpared ? Object.freeze({ ...member, ready: false }) : member;
+    return impaired.isExcluded ? Object.freeze({ ...member, ready: false }) : member;
   }
 
   /** The tasks to describe again, because the other tasks of their service have changed. */
@@ -39,8 +39,8 @@ export class ImpairedTasks {
     for (const serviceId of this.#changed) {
       const impaired = this.#byService.get(serviceId);
       if (impaired === undefined || impaired.taskIds.size === 0) this.#byService.delete(serviceId);
-      else if (impaired.isSpared !== hasSoundTask(view, serviceId)) {
-        impaired.isSpared = !impaired.isSpared;
+      else if (impaired.isExcluded !== hasUnimpairedTask(view, serviceId)) {
+        impaired.isExcluded = !impaired.isExcluded;
         for (const task of view.tasksOfService(serviceId))
           if (impaired.taskIds.has(task.id)) outdated.push(task);
       }
@@ -55,7 +55,7 @@ export class ImpairedTasks {
   }
 }
 
-function hasSoundTask(view: View, serviceId: string): boolean {
+function hasUnimpairedTask(view: View, serviceId: string): boolean {
   for (const task of view.tasksOfService(serviceId))
     if (impairmentOf(view, task) === undefined && describeTask(view, task)?.ready === true)
       return true;

@@ -62,7 +62,7 @@ export class NodeNetworks {
   }
 
   /** Changes the node's networks. Returns false if they are the same as before. */
-  move(networkIds: ReadonlySet<string>): boolean {
+  setNetworks(networkIds: ReadonlySet<string>): boolean {
     const before = this.#networkIds;
     const added = [...networkIds].filter((networkId) => !before.has(networkId));
     if (added.length === 0 && networkIds.size === before.size) return false;

@@ -1,7 +1,7 @@
 import { clusterOf, type OpenAlert, type Transaction } from "@waggle/swarm-state";
 import { usableCopyOf } from "../../rules/standby.ts";
 import { isNodeLost } from "../../rules/volume-advice.ts";
-import { pluralize, durationText, firstFew } from "../../rules/format.ts";
+import { pluralize, durationText, abbreviateList } from "../../rules/format.ts";
 import { timeText } from "../https/describe.ts";
 import { isAbout, problemKeyOf } from "./coverage.ts";
 import { ALERT_FINDINGS_MAX, ALERT_LINE_MAX, ALERT_LISTED_MAX, ALERT_TEXT_MAX } from "./limits.ts";
@@ -21,19 +21,19 @@ export interface AlertChanges {
 export function buildAlertBody(
   tx: Transaction,
   id: string,
-  news: AlertChanges,
-  facts: AlertContext,
+  changes: AlertChanges,
+  context: AlertContext,
 ): string {
-  const { began, ended } = news;
+  const { began, ended } = changes;
   const swarm = clusterOf(tx)?.id ?? "";
   const counts = [
     ...(began.length > 0 ? [pluralize(began.length, "new problem")] : []),
     ...(ended.length > 0 ? [`${pluralize(ended.length, "problem")} ended`] : []),
   ];
-  let text = `Waggle swarm ${swarm}, ${timeText(facts.systemClock.now())}: ${counts.join(", ")}.\n${FENCE}`;
-  for (const line of linesOf(tx, news, facts)) {
+  let text = `Waggle swarm ${swarm}, ${timeText(context.systemClock.now())}: ${counts.join(", ")}.\n${FENCE}`;
+  for (const line of linesOf(tx, changes, context)) {
     const fits = text.length + line.length < ALERT_TEXT_MAX;
-    text += `\n${fits ? plain(line) : "… For the rest, run: swarm-node alert ls"}`;
+    text += `\n${fits ? sanitizeLine(line) : "… For the rest, run: swarm-node alert ls"}`;
     if (!fits) break;
   }
   text += `\n${FENCE}`;
@@ -44,13 +44,17 @@ export function buildAlertBody(
 }
 
 /** Yields the lines of a message. The most urgent lines come first, because the end may be cut. */
-function* linesOf(tx: Transaction, news: AlertChanges, facts: AlertContext): Generator<string> {
-  const { began, ended, problems } = news;
+function* linesOf(
+  tx: Transaction,
+  changes: AlertChanges,
+  context: AlertContext,
+): Generator<string> {
+  const { began, ended, problems } = changes;
   const nodeAlerts = began.filter(({ key }) => key.endsWith("/node-down"));
   const lostNodeIds = new Set(nodeAlerts.map(idOf));
   yield* namesLine("Nodes that are down", nodeAlerts.map(nameOf));
   yield* effectLines(tx, problems, lostNodeIds);
-  yield* quorumLine(facts);
+  yield* quorumLine(context);
   yield* failoverLines(tx, lostNodeIds);
   const ends = ended.map(({ subject, cause }) => `${subject} (${cause})`);
   yield* namesLine("Ended", ends);
@@ -75,8 +79,8 @@ function effectLines(
 }
 
 /** Describes the state of the quorum. Empty if all managers respond. */
-function quorumLine(facts: AlertContext): string[] {
-  const voters = [...facts.managers().values()].filter(({ learner }) => !learner);
+function quorumLine(context: AlertContext): string[] {
+  const voters = [...context.managers().values()].filter(({ learner }) => !learner);
   const answering = voters.filter(({ reachability }) => reachability === "reachable").length;
   if (answering === voters.length) return [];
   const quorum = Math.floor(voters.length / 2) + 1;
@@ -85,8 +89,10 @@ function quorumLine(facts: AlertContext): string[] {
 
 function findingLines({ subject, finding: { cause, text, details, advice } }: Problem): string[] {
   // The failovers of a lost node have their own lines.
-  const ways = advice.filter((line) => cause !== "volume-pinned" || !line.includes(" failover "));
-  const notes = [details, ways].flatMap((lines) => lines.slice(0, ALERT_FINDINGS_MAX));
+  const actions = advice.filter(
+    (line) => cause !== "volume-pinned" || !line.includes(" failover "),
+  );
+  const notes = [details, actions].flatMap((lines) => lines.slice(0, ALERT_FINDINGS_MAX));
   return [`${subject}: ${text}`, ...notes.map((note) => `  ${note}`)]
     .map(withoutPasswords)
     .map((line) => (line.length > ALERT_LINE_MAX ? `${line.slice(0, ALERT_LINE_MAX)}…` : line));
@@ -119,7 +125,7 @@ function isServiceDown(tx: Transaction, problem: Problem): boolean {
 
 function namesLine(title: string, names: Iterable<string>): string[] {
   const all = [...new Set(names)];
-  const line = `${title}: ${firstFew(all, ALERT_LISTED_MAX, (name) => name)}`;
+  const line = `${title}: ${abbreviateList(all, ALERT_LISTED_MAX, (name) => name)}`;
   return all.length === 0 ? [] : [line.slice(0, ALERT_TEXT_MAX / 3)];
 }
 
@@ -141,7 +147,7 @@ function withoutPasswords(line: string): string {
  * Replaces what could end the code block, and what some chat services interpret even there: `<!channel>`, `@all` and links.
  * A command at the end of a line loses its quotes and its full stop, so it can be copied.
  */
-function plain(line: string): string {
+function sanitizeLine(line: string): string {
   return line
     .replace(/`([^`]*)`\.?$/, "$1")
     .replaceAll("`", '"')

@@ -6,7 +6,7 @@ import type { ControlContext, ReadMethods, WriteMethods } from "../../control/me
 import { ControlError, invalid, precondition } from "../../errors.ts";
 import { anyText, requestId } from "../../requests.ts";
 import { requireObject } from "../../require.ts";
-import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import type { AlertReads, AlertWrites, PerAlertUrl } from "./api.ts";
 import { deliver } from "./deliver.ts";
 import { WEBHOOK_TIMEOUT_MS, WEBHOOK_URL_MAX } from "./limits.ts";
@@ -80,7 +80,7 @@ function validUrl(url: string | undefined, subject: string): string | undefined 
 
 async function testUrls(context: ControlContext, clusterId: string): Promise<PerAlertUrl<number>> {
   const { store, caller, clock, callWebhook } = context;
-  if (isRestricted(caller)) throw refusal(caller, "test alerts");
+  if (isRestricted(caller)) throw permissionDenied(caller, "test alerts");
   if (clock === undefined || callWebhook === undefined)
     throw new ControlError("unimplemented", "this manager cannot send alerts");
   // Read in a transaction, so that a follower fails here, before any HTTP request is sent.

@@ -61,7 +61,7 @@ const NODE_CAUSES: ReadonlySet<FindingCause> = new Set([
 
 /** Finds the problems of a swarm. It explains only the objects that have changed, and from time to time all objects. */
 export class ProblemScanner {
-  readonly #facts: AlertContext;
+  readonly #alertContext: AlertContext;
   /** The objects to explain again, as `KIND/ID`. */
   readonly #changed = new Set<string>();
   /** The known problems, by `KIND/ID` of their object. */
@@ -69,8 +69,8 @@ export class ProblemScanner {
   #hasNodeChanged = false;
   #sweepAtMs = 0;
 
-  constructor(facts: AlertContext) {
-    this.#facts = facts;
+  constructor(alertContext: AlertContext) {
+    this.#alertContext = alertContext;
   }
 
   note(change: Change, view: View): void {
@@ -94,15 +94,15 @@ export class ProblemScanner {
 
   /** Returns all problems. `scope` says which objects it explains again: those that have changed, or also those with known problems. */
   search(scope: "changed" | "changed-and-known"): Promise<readonly Problem[]> {
-    return withFork(this.#facts, async ({ fork, pause }) => {
+    return withFork(this.#alertContext, async ({ fork, pause }) => {
       // The state of a node can be the cause of any known problem.
       const includesKnown = scope === "changed-and-known" || this.#hasNodeChanged;
       const known = includesKnown ? this.#found.keys() : [];
       const names = new Set([...this.#changed, ...known]);
       this.#changed.clear();
       this.#hasNodeChanged = false;
-      const context = { view: fork.view(), nowMs: this.#facts.clock.now(), pause };
-      const managers = this.#facts.managers();
+      const context = { view: fork.view(), nowMs: this.#alertContext.clock.now(), pause };
+      const managers = this.#alertContext.managers();
       // The state does not say whether a manager is reachable.
       for (const id of managers.keys()) names.add(`node/${id}`);
       for (const name of this.#sweep(context)) names.add(name);
@@ -112,12 +112,14 @@ export class ProblemScanner {
         else this.#found.delete(name);
         await pause();
       }
-      const work = this.#facts.failingWork().flatMap((each) => ofWork(context.view, each));
+      const work = this.#alertContext
+        .failingWork()
+        .flatMap((each) => problemsOfWork(context.view, each));
       return [
         ...this.#found.values(),
         work,
-        ofBackups(context),
-        ofStates(context, managers),
+        backupProblems(context),
+        stateDivergenceProblems(context, managers),
       ].flat();
     });
   }
@@ -142,7 +144,7 @@ async function problemsOf(
   const [kind, id] = name.split("/") as ["node" | "service" | "stack", string];
   const object = view.get(kind, id);
   if (object === undefined) return [];
-  if (object.kind === "service") return ofService(context, object);
+  if (object.kind === "service") return problemsOfService(context, object);
   if (object.kind === "node") return problemsOfNode(context, object, managers.get(id));
   const key = `${name}/deployment`;
   const subject = `stack ${object.name}`;
@@ -173,7 +175,7 @@ function problemsOfNode(
     });
 }
 
-async function ofService(context: ExplainContext, service: Service): Promise<Problem[]> {
+async function problemsOfService(context: ExplainContext, service: Service): Promise<Problem[]> {
   const { view } = context;
   if (isOneOff(service.spec) || isScaledToZero(service)) return [];
   const findings: (Finding & { readonly host?: string })[] = [
@@ -208,7 +210,7 @@ function isStarting(task: Task | undefined): boolean {
   return task !== undefined && isLive(task) && task.status.state !== "running";
 }
 
-function ofWork(view: View, work: FailingWork): Problem[] {
+function problemsOfWork(view: View, work: FailingWork): Problem[] {
   const { reconciler, key } = work;
   // An alert about the webhook would have to go through that webhook.
   if (reconciler === "alerts" && key === "webhook") return [];
@@ -223,12 +225,15 @@ function ofWork(view: View, work: FailingWork): Problem[] {
   ];
 }
 
-function ofBackups(context: ExplainContext): Problem[] {
+function backupProblems(context: ExplainContext): Problem[] {
   const late = backupFindings(context).filter(isProblem);
   return late.map((finding) => ({ key: "swarm/backup/late", subject: "the swarm", finding }));
 }
 
-function ofStates({ view }: ExplainContext, managers: ReadonlyMap<string, ManagerView>): Problem[] {
+function stateDivergenceProblems(
+  { view }: ExplainContext,
+  managers: ReadonlyMap<string, ManagerView>,
+): Problem[] {
   const [anyManager] = managers.values();
   return stateFindings(view, anyManager).map((finding) => {
     const causeCodes = finding.related.map(({ id }) => id);

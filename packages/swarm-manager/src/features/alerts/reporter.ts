@@ -39,35 +39,36 @@ export class AlertReporter {
   readonly problems: ProblemScanner;
   /** Whether the write of a message is under way, or has failed. */
   isStoring = false;
-  readonly #facts: AlertContext;
+  readonly #context: AlertContext;
   /** What the last comparison has found. */
   #differences: PendingTransitions | undefined;
   /** When alerts have ended, by the key of their problems. */
   readonly #endedMs = new Map<string, number>();
 
-  constructor(facts: AlertContext) {
-    this.#facts = facts;
-    this.problems = new ProblemScanner(facts);
+  constructor(context: AlertContext) {
+    this.#context = context;
+    this.problems = new ProblemScanner(context);
   }
 
   /** Compares problems with alerts, and queues a message if one is due. Returns the time of the next call. */
   async report(): Promise<number> {
-    const { clock } = this.#facts;
+    const { clock } = this.#context;
     const startMs = clock.now();
-    let news = this.#compare(await this.problems.search("changed"));
+    let changes = this.#compare(await this.problems.search("changed"));
     // The texts of a message must be up to date, also those of problems whose objects have not changed.
-    if (news !== undefined) news = this.#compare(await this.problems.search("changed-and-known"));
-    const restMs = Math.min((clock.now() - startMs) * ALERT_IDLE_FACTOR, ALERT_AFTER_MS);
+    if (changes !== undefined)
+      changes = this.#compare(await this.problems.search("changed-and-known"));
+    const idleMs = Math.min((clock.now() - startMs) * ALERT_IDLE_FACTOR, ALERT_AFTER_MS);
     this.isStoring = true;
-    if (news !== undefined) await this.#storeMessage(news);
+    if (changes !== undefined) await this.#storeMessage(changes);
     this.isStoring = false;
-    return clock.now() + Math.max(ALERT_SEARCH_MS, restMs);
+    return clock.now() + Math.max(ALERT_SEARCH_MS, idleMs);
   }
 
   /** The content of the message that is due now, if one is. */
   #compare(problems: readonly Problem[]): AlertChanges | undefined {
-    const nowMs = this.#facts.clock.now();
-    const alerts = this.#facts.store.view().get("alerts", ALERTS_ID);
+    const nowMs = this.#context.clock.now();
+    const alerts = this.#context.store.view().get("alerts", ALERTS_ID);
     if (alerts === undefined) return undefined;
     const differences = new PendingTransitions(nowMs, this.#differences);
     this.#differences = differences;
@@ -124,30 +125,30 @@ export class AlertReporter {
 
   /** Records the causes of an alert. If there are too many, it records none, and then covers all causes. */
   #withCauses(alert: OpenAlert, causeCodes: readonly string[]): OpenAlert {
-    const isStorable = understoodVersion(this.#facts.store.view()) >= CAUSE_CODES_SINCE;
+    const isStorable = understoodVersion(this.#context.store.view()) >= CAUSE_CODES_SINCE;
     const hasFew = causeCodes.length > 0 && causeCodes.length <= ALERT_CAUSES_MAX;
     return isStorable && hasFew ? { ...alert, causeCodes } : alert;
   }
 
   /** Stores the message atomically with the alerts that it opens and resolves, so a new leader neither loses nor repeats it. */
-  async #storeMessage(news: AlertChanges): Promise<void> {
-    const { store, newId, clock } = this.#facts;
-    const ended = new Set(news.ended.map(({ key }) => key));
+  async #storeMessage(changes: AlertChanges): Promise<void> {
+    const { store, newId, clock } = this.#context;
+    const ended = new Set(changes.ended.map(({ key }) => key));
     await store.update((tx) => {
       const alerts = tx.get("alerts", ALERTS_ID);
       if (alerts === undefined) return;
       const id = newId();
-      const open = [...alerts.open.filter(({ key }) => !ended.has(key)), ...news.began];
+      const open = [...alerts.open.filter(({ key }) => !ended.has(key)), ...changes.began];
       tx.update({
         ...alerts,
         open: open.slice(0, OPEN_ALERTS_MAX),
-        waiting: [...alerts.waiting, { id, body: buildAlertBody(tx, id, news, this.#facts) }],
+        waiting: [...alerts.waiting, { id, body: buildAlertBody(tx, id, changes, this.#context) }],
         messagesUntilMs: Math.max(alerts.messagesUntilMs, tx.nowMs) + ALERT_SPACING_MS,
       });
     });
     for (const [key, atMs] of this.#endedMs)
       if (clock.now() - atMs > 2 * ALERT_FLAPPING_MS) this.#endedMs.delete(key);
-    for (const alert of news.ended) this.#endedMs.set(problemKeyOf(alert), clock.now());
+    for (const alert of changes.ended) this.#endedMs.set(problemKeyOf(alert), clock.now());
   }
 }
 
@@ -157,12 +158,12 @@ function findEnded({ open, problems, differences, nowMs }: Comparison): OpenAler
   for (const alert of [...open.values()].flat()) {
     const [kind, id] = alert.key.split("/");
     const key = problemKeyOf(alert);
-    const present = problems.get(key) ?? [];
+    const current = problems.get(key) ?? [];
     // A node that is down reports no conditions, so its other alerts stay open.
-    if (isStillFiring(alert, present) || problems.has(`${kind}/${id}/node-down`)) continue;
+    if (isStillFiring(alert, current) || problems.has(`${kind}/${id}/node-down`)) continue;
     // The last alert of a problem stays until the new cause has one.
-    const isLast = open.get(key)?.some((other) => isStillFiring(other, present)) !== true;
-    if (present.length > 0 && isLast) continue;
+    const isLast = open.get(key)?.some((other) => isStillFiring(other, current)) !== true;
+    if (current.length > 0 && isLast) continue;
     // A problem that has returned before must be absent for longer.
     const extraMs = alert.hasReturned ? ALERT_FLAPPING_MS - ALERT_AFTER_MS : 0;
     const { hasLasted } = differences.note("ended", alert.key, nowMs - extraMs);

@@ -20,10 +20,11 @@ export function createArtifactReconciler({
       object.kind === "artifact" && type === "create" ? [object.id] : [],
     async reconcile(id): Promise<undefined> {
       const stored = store.view().get("artifact", id);
-      if (stored === undefined || aged(store.view(), stored, clock.now()) === stored) return;
+      if (stored === undefined || applyRetention(store.view(), stored, clock.now()) === stored)
+        return;
       await store.update((tx) => {
         const artifact = tx.get("artifact", id);
-        const next = artifact && aged(tx, artifact, tx.nowMs);
+        const next = artifact && applyRetention(tx, artifact, tx.nowMs);
         if (next === artifact) return;
         if (next === undefined) tx.delete("artifact", id);
         else tx.update(next);
@@ -33,7 +34,7 @@ export function createArtifactReconciler({
 }
 
 /** Applies the retention rules to an artifact. Returns the same object if nothing is to change, and `undefined` if the artifact is to be deleted. */
-function aged(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
+function applyRetention(view: View, artifact: Artifact, nowMs: number): Artifact | undefined {
   const { digest, createdAtMs, unusedSinceMs } = artifact;
   if (REFERRING_KINDS.some((kind) => view.countBy(kind, "artifact", digest) > 0))
     return unusedSinceMs === undefined ? artifact : { ...artifact, unusedSinceMs: undefined };

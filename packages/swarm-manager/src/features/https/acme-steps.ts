@@ -66,33 +66,33 @@ export async function beginOrder(step: AcmeStep): Promise<RetryDelay> {
     (signal) => checkName({ ...name, view: store.view(), issuer, signal }),
     step.signal,
   );
-  let pause: RetryDelay;
-  await change(step, (present, tx, account) => {
-    const isRequested = present.isRequested === true;
+  let retryDelay: RetryDelay;
+  await updateCertificate(step, (current, tx, account) => {
+    const isRequested = current.isRequested === true;
     const mayOrder =
       problem === undefined ||
       isRequested ||
-      (present.problem !== undefined && tx.nowMs >= present.nextAttemptMs);
+      (current.problem !== undefined && tx.nowMs >= current.nextAttemptMs);
     if (
       mayOrder &&
-      orderAllowedAtMs(account, kindOfOrder(present, problem === undefined)) <= tx.nowMs
+      orderAllowedAtMs(account, kindOfOrder(current, problem === undefined)) <= tx.nowMs
     ) {
       writeIssuers(tx, { acme: withOrder(account, tx.nowMs) });
       const order = { key: issuer.createKey(), startedAtMs: tx.nowMs };
-      const earlier = present.problem?.isCheckFailing === true ? undefined : present.problem;
-      return { ...present, order, problem: problem ?? earlier, nextAttemptMs: 0 };
+      const earlier = current.problem?.isCheckFailing === true ? undefined : current.problem;
+      return { ...current, order, problem: problem ?? earlier, nextAttemptMs: 0 };
     }
-    pause = backoffMs(repeats, CHECK_BACKOFF);
+    retryDelay = backoffMs(repeats, CHECK_BACKOFF);
     // The stored text may be followed by the CA's message.
     // eslint-disable-next-line waggle/codes -- This only avoids writing the same text again.
-    if (problem === undefined || present.problem?.message.startsWith(problem.message) === true)
+    if (problem === undefined || current.problem?.message.startsWith(problem.message) === true)
       return undefined;
-    if (present.problem !== undefined) return { ...present, problem };
+    if (current.problem !== undefined) return { ...current, problem };
     return repeats < QUIET_CHECKS_MAX
       ? undefined
-      : { ...present, problem, nextAttemptMs: tx.nowMs + CHECK_DELAY_MS };
+      : { ...current, problem, nextAttemptMs: tx.nowMs + CHECK_DELAY_MS };
   });
-  return pause;
+  return retryDelay;
 }
 
 /** Advances an ACME order. Its URL is stored before the CA validates or issues anything, so no leader orders a certificate twice. */
@@ -109,8 +109,8 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
     const replaces = issued?.directoryUrl === directoryUrl ? issued.chain : undefined;
     const created = await attempt(step, (acme) => acme.createOrder([name], replaces));
     if (created.failure !== undefined) return handleFailure(step, created.failure);
-    await change(step, (present, tx) => ({
-      ...present,
+    await updateCertificate(step, (current, tx) => ({
+      ...current,
       order: { key, url: created.result, startedAtMs: tx.nowMs },
     }));
     return undefined;
@@ -124,7 +124,7 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
   if (chain === undefined)
     return isOverdue
       ? handleFailure(step, { message: "the order takes too long" })
-      : pollPause(step, retryAfterMs);
+      : pollDelayMs(step, retryAfterMs);
   const fresh = withRenewalTime({
     chain,
     key,
@@ -135,15 +135,15 @@ export async function advanceOrder(step: AcmeStep): Promise<RetryDelay> {
   });
   // After an urgent renewal, fetch the new certificate's renewal window now. If it is urgent from the start, the pause between renewals then still applies, which prevents an endless loop of orders.
   const next = isUrgent(issued) ? await refreshRenewalWindow(step, fresh) : fresh;
-  await change(step, (present, tx) => afterSuccess(present, next, tx.nowMs));
+  await updateCertificate(step, (current, tx) => afterSuccess(current, next, tx.nowMs));
   return undefined;
 }
 
-export async function askForWindow(step: AcmeStep): Promise<RetryDelay> {
+export async function pollRenewalWindow(step: AcmeStep): Promise<RetryDelay> {
   const { issued } = step.certificate;
   if (issued === undefined) return undefined;
   const next = await refreshRenewalWindow(step, issued);
-  await change(step, (present) => afterWindow(present, next));
+  await updateCertificate(step, (current) => afterWindow(current, next));
   return undefined;
 }
 
@@ -176,8 +176,8 @@ async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<Retr
   const isLagging =
     isUnknownOrder(certificate, failure) &&
     clock.now() - (certificate.order?.startedAtMs ?? 0) < REPLICA_LAG_MS;
-  if ((isBusy || isLagging) && repeats < POLLS_MAX) return pollPause(step, failure.retryAfterMs);
-  await change(step, (present, tx) => afterFailure(present, failure, tx.nowMs));
+  if ((isBusy || isLagging) && repeats < POLLS_MAX) return pollDelayMs(step, failure.retryAfterMs);
+  await updateCertificate(step, (current, tx) => afterFailure(current, failure, tx.nowMs));
   step.logger.warn(
     { host: certificate.name, reason: failure.message },
     "could not get a certificate; trying again later",
@@ -185,7 +185,7 @@ async function handleFailure(step: AcmeStep, failure: AcmeFailure): Promise<Retr
   return undefined;
 }
 
-function pollPause({ repeats }: AcmeStep, retryAfterMs = 0): number {
+function pollDelayMs({ repeats }: AcmeStep, retryAfterMs = 0): number {
   return Math.max(backoffMs(repeats, POLL_BACKOFF), Math.min(retryAfterMs, RATE_LIMIT_MS.unknown));
 }
 
@@ -199,9 +199,9 @@ function call<T>(step: AcmeStep, work: (acme: AcmePort) => Promise<T>): Promise<
 }
 
 /** Updates the stored certificate, unless a user has changed the account meanwhile. */
-async function change(
+async function updateCertificate(
   { store, signal, certificate, account: { url } }: AcmeStep,
-  edit: (present: Certificate, tx: Transaction, account: AcmeAccount) => Certificate | undefined,
+  edit: (current: Certificate, tx: Transaction, account: AcmeAccount) => Certificate | undefined,
 ): Promise<void> {
   // This manager may be the leader again, and run another step for the name.
   if (signal.aborted) throw new Error("the leadership has ended");

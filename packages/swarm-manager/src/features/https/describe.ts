@@ -7,7 +7,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { forAccount, kindOfOrder, orderAllowedAtMs } from "./order-rate-limits.ts";
-import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
+import { isCertificateNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
 /** The status of a host name's certificate, with its expiry and any problem. Contains no key. */
 export interface CertificateView {
@@ -46,7 +46,7 @@ export const NO_AUTHORITY = {
     "No ACME authority is set. Set one with `swarm-node certificate authority set letsencrypt`, or with the URL of another.",
 } as const;
 
-const WAITS_FOR_TURN = {
+const ORDER_THROTTLED = {
   cause: "rate-limit",
   message:
     "Its order waits, because the swarm places one a minute to stay within the authority's limits.",
@@ -56,7 +56,7 @@ const WAITS_FOR_TURN = {
 export function describeCertificate(view: View, host: string, nowMs: number): CertificateView {
   const stored = certificateOf(view, host);
   const issued = stored?.issued;
-  const isUsed = isNeeded(view, host);
+  const isUsed = isCertificateNeeded(view, host);
   const attempts =
     isUsed && !isPrivateName(host)
       ? attemptsOf(stored, issuersOf(view)?.acme, nowMs)
@@ -93,7 +93,7 @@ function attemptsOf(
   }
   const isDue = order === undefined && issued?.directoryUrl !== account.directoryUrl;
   const waits = isDue && orderAllowedAtMs(account, kindOfOrder(certificate)) > nowMs;
-  return { problem: waits ? WAITS_FOR_TURN : undefined, failures, isRequested };
+  return { problem: waits ? ORDER_THROTTLED : undefined, failures, isRequested };
 }
 
 function stateOf(
@@ -113,7 +113,7 @@ function withoutKey(issued: KeyedCertificate): CertificateView["issued"] {
 
 function summaryOf(facts: Omit<CertificateView, "summary">): string {
   const { host, state, issued, isUsed, problem, nextAttemptMs } = facts;
-  const sentences = [`${host} ${whatItHas(state, issued)}.`];
+  const sentences = [`${host} ${certificateText(state, issued)}.`];
   if (!isUsed) sentences.push("No route uses it.");
   else if (problem !== undefined) sentences.push(problem.message);
   else if (state === "temporary" || state === "expired")
@@ -123,7 +123,10 @@ function summaryOf(facts: Omit<CertificateView, "summary">): string {
   return sentences.join(" ");
 }
 
-function whatItHas(state: CertificateView["state"], issued: CertificateView["issued"]): string {
+function certificateText(
+  state: CertificateView["state"],
+  issued: CertificateView["issued"],
+): string {
   if (issued === undefined) return "has no certificate yet";
   if (state === "temporary")
     return "has only a temporary certificate of the swarm's own authority, which browsers do not trust";

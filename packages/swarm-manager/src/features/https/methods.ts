@@ -1,11 +1,15 @@
 import { certificateOf, issuersOf, type Transaction } from "@waggle/swarm-state";
 import { flag, optional, record } from "@waggle/swarm-state/schema";
 import { anyText } from "../../requests.ts";
-import { forAccount, heldUntilMs } from "./order-rate-limits.ts";
+import { forAccount, rateLimitedUntilMs } from "./order-rate-limits.ts";
 import type { AcmeRequest, CertificateReads, CertificateWrites } from "./api.ts";
 import { describeCertificate, NO_AUTHORITY, timeText } from "./describe.ts";
 import { ACME_STEP_MS } from "./limits.ts";
-import { allHosts, isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
+import {
+  allHosts,
+  isCertificateNeeded,
+  isPrivateName,
+} from "../../rules/routes/certificate-names.ts";
 import { setAuthority } from "./set-authority.ts";
 import { writeIssuers } from "./writes.ts";
 import { ControlError, precondition } from "../../errors.ts";
@@ -57,7 +61,7 @@ export const certificateWrites: WriteMethods<CertificateWrites> = {
 };
 
 function requestRenewal(tx: Transaction, host: string): void {
-  if (!isNeeded(tx, host))
+  if (!isCertificateNeeded(tx, host))
     throw new ControlError(
       "not-found",
       `no route uses an automatic certificate for ${host}. See \`swarm-node route ls\`.`,
@@ -69,7 +73,7 @@ function requestRenewal(tx: Transaction, host: string): void {
   if (account === undefined && !isPrivateName(host))
     throw precondition(`${NO_AUTHORITY.message} Nothing changed.`);
   const certificate = forAccount(stored, account);
-  const heldMs = heldUntilMs(certificate);
+  const heldMs = rateLimitedUntilMs(certificate);
   if (heldMs > tx.nowMs)
     throw precondition(
       `an order for ${host} before ${timeText(heldMs)} would exceed a limit of the authority. Nothing changed.` +

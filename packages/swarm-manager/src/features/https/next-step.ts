@@ -1,8 +1,13 @@
 import { certificateOf, issuersOf } from "@waggle/swarm-state";
 import type { AcmeAccount, Certificate, KeyedCertificate, View } from "@waggle/swarm-state";
-import { forAccount, heldUntilMs, kindOfOrder, orderAllowedAtMs } from "./order-rate-limits.ts";
+import {
+  forAccount,
+  rateLimitedUntilMs,
+  kindOfOrder,
+  orderAllowedAtMs,
+} from "./order-rate-limits.ts";
 import { CERTIFICATES_MAX } from "./limits.ts";
-import { isNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
+import { isCertificateNeeded, isPrivateName } from "../../rules/routes/certificate-names.ts";
 
 /**
  * - `remove`: deletes a certificate that no route needs.
@@ -30,7 +35,7 @@ export interface ClockReadings {
 /** What is due next for a host name. It follows from the state alone. */
 export function nextStep(view: View, host: string, times: ClockReadings): Step | undefined {
   const stored = certificateOf(view, host);
-  if (!isNeeded(view, host)) {
+  if (!isCertificateNeeded(view, host)) {
     if (stored === undefined) return undefined;
     const isKept = stored.issued !== undefined && view.count("certificate") <= CERTIFICATES_MAX;
     return { action: "remove", atMs: isKept ? inStateTime(stored.issued.notAfterMs, times) : 0 };
@@ -61,12 +66,12 @@ function orderStep(certificate: Certificate, account: AcmeAccount, renewalMs: nu
   const { issued, order, problem, nextAttemptMs, isRequested } = certificate;
   const isFailing = problem !== undefined && isRequested !== true;
   if (order !== undefined) return { action: "advance", atMs: nextAttemptMs, isFailing };
-  const isPresent = issued?.directoryUrl === account.directoryUrl;
-  const dueMs = isPresent && isRequested !== true && problem === undefined ? renewalMs : 0;
+  const isFromCurrentCa = issued?.directoryUrl === account.directoryUrl;
+  const dueMs = isFromCurrentCa && isRequested !== true && problem === undefined ? renewalMs : 0;
   // A failing check is repeated during the back-off.
   const backoffMs = problem?.isCheckFailing === true ? 0 : nextAttemptMs;
   const allowedMs = orderAllowedAtMs(account, kindOfOrder(certificate));
-  const atMs = Math.max(dueMs, backoffMs, heldUntilMs(certificate), allowedMs);
+  const atMs = Math.max(dueMs, backoffMs, rateLimitedUntilMs(certificate), allowedMs);
   return { action: "begin", atMs, isFailing };
 }
 

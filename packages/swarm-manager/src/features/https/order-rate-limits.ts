@@ -12,7 +12,11 @@ export function forAccount(
 }
 
 /** The earliest time at which an order stays within the CA's rate limits for the name. Even a user's request must wait until then. */
-export function heldUntilMs({ problem, nextAttemptMs, failedAtMs = [] }: Certificate): number {
+export function rateLimitedUntilMs({
+  problem,
+  nextAttemptMs,
+  failedAtMs = [],
+}: Certificate): number {
   const afterFailures = (failedAtMs.at(-FAILED_ORDERS_MAX) ?? -Infinity) + FAILURE_WINDOW_MS;
   return Math.max(afterFailures, problem?.cause === "rate-limit" ? nextAttemptMs : 0);
 }
@@ -24,8 +28,8 @@ export function kindOfOrder(
 ): keyof typeof ORDER_BURSTS {
   const { issued, problem, failedAtMs = [], isRequested } = certificate;
   if (isRequested === true) return "renewal";
-  const isMended = isReachable && problem?.isCheckFailing !== false;
-  if (failedAtMs.length > 0 && !isMended) return "retry";
+  const isFixed = isReachable && problem?.isCheckFailing !== false;
+  if (failedAtMs.length > 0 && !isFixed) return "retry";
   if (issued?.directoryUrl !== undefined) return "renewal";
   return isReachable ? "first" : "retry";
 }

@@ -1,7 +1,7 @@
 import type { Certificate, CertificateProblem, KeyedCertificate } from "@waggle/swarm-state";
 import { backoffMs } from "@waggle/swarm-state/internal";
 import type { AcmePort } from "../../ports/issuer.ts";
-import { heldUntilMs } from "./order-rate-limits.ts";
+import { rateLimitedUntilMs } from "./order-rate-limits.ts";
 import {
   RENEWAL_INFO_POLL_MS,
   FAILURE_WINDOW_MS,
@@ -42,7 +42,7 @@ export function detailOf({ message }: AcmeFailure): string {
 
 /** Schedules the renewal after two thirds of the validity. */
 export function withRenewalTime(issued: Omit<KeyedCertificate, "renewAtMs">): KeyedCertificate {
-  return { ...issued, renewAtMs: afterShare(issued, 2 / 3) };
+  return { ...issued, renewAtMs: timeAtValidityFraction(issued, 2 / 3) };
 }
 
 /** Picks a renewal time within the CA's window. It is derived from the serial number, so that it is stable. */
@@ -56,7 +56,7 @@ export function withWindow(
   const share = Number.parseInt(issued.serial.slice(-4), 16) / 0x10000;
   const renewAtMs = Math.min(
     Math.round(startMs + share * (endMs - startMs)),
-    afterShare(issued, 0.8),
+    timeAtValidityFraction(issued, 0.8),
   );
   return {
     ...issued,
@@ -68,7 +68,7 @@ export function withWindow(
 
 /** Whether the authority wants a renewal far earlier than usual, as after a revocation. The result does not depend on the swarm's clocks. */
 export function isUrgent(issued: KeyedCertificate | undefined): boolean {
-  return issued !== undefined && issued.renewAtMs < afterShare(issued, 1 / 3);
+  return issued !== undefined && issued.renewAtMs < timeAtValidityFraction(issued, 1 / 3);
 }
 
 /** Applies a new renewal window. The pause after a success ends when the renewal becomes urgent. The back-off after a failure stays. */
@@ -118,7 +118,7 @@ export function afterFailure(
     // An order stays ready if a CAA record forbids its finalization.
     const isOpen = mayContinue && failure.code === "refused" && failure.type === "caa";
     const next = { ...failed, order: isOpen ? order : undefined, failedAtMs: times, nextAttemptMs };
-    return { ...next, nextAttemptMs: Math.max(nextAttemptMs, heldUntilMs(next)) };
+    return { ...next, nextAttemptMs: Math.max(nextAttemptMs, rateLimitedUntilMs(next)) };
   }
   const isLimited = failure.code === "rate-limited";
   const { retryAfterMs = isLimited ? RATE_LIMIT_MS.unknown : 0 } = failure;
@@ -170,7 +170,7 @@ function problemOf(certificate: Certificate, failure: AcmeFailure): CertificateP
   );
 }
 
-function afterShare(
+function timeAtValidityFraction(
   { notBeforeMs, notAfterMs }: Omit<KeyedCertificate, "renewAtMs">,
   share: number,
 ): number {

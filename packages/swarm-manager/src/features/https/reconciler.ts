@@ -2,14 +2,14 @@ import { certificateOf, type Change, issuersOf, type View } from "@waggle/swarm-
 import type { BackoffRange, QueuePosition } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
 import type { IssuerPort } from "../../ports/issuer.ts";
-import { advanceOrder, askForWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";
+import { advanceOrder, pollRenewalWindow, beginOrder, type RetryDelay } from "./acme-steps.ts";
 import { forAccount } from "./order-rate-limits.ts";
 import { CERTIFICATE_STEPS_MAX, CHECK_BACKOFF, CERTIFICATE_RESYNC_MS } from "./limits.ts";
-import { allHosts, hostsOf } from "../../rules/routes/certificate-names.ts";
+import { allHosts, certificateHostsOf } from "../../rules/routes/certificate-names.ts";
 import { type CertificateAction, nextStep, type Step } from "./next-step.ts";
 import { issueOwn } from "./writes.ts";
 
-const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: askForWindow };
+const ACME_STEPS = { begin: beginOrder, advance: advanceOrder, ask: pollRenewalWindow };
 
 /** Gets and renews the certificates of routes, if this manager has an issuer. A key is a host name. */
 export function createHttpsReconciler(context: LeaderContext): LeaderReconciler | undefined {
@@ -38,7 +38,7 @@ class HttpsReconciler implements LeaderReconciler {
   }
 
   concerns(host: string, { services }: ExplainSubject): boolean {
-    return services.some((service) => hostsOf(service).has(host));
+    return services.some((service) => certificateHostsOf(service).has(host));
   }
 
   allKeys(view: View): Iterable<string> {
@@ -49,7 +49,10 @@ class HttpsReconciler implements LeaderReconciler {
     const { object } = change;
     const previous = change.type === "update" ? change.previous : undefined;
     if (object.kind === "service")
-      return [...(previous?.kind === "service" ? hostsOf(previous) : []), ...hostsOf(object)];
+      return [
+        ...(previous?.kind === "service" ? certificateHostsOf(previous) : []),
+        ...certificateHostsOf(object),
+      ];
     if (object.kind === "certificate") {
       if (object.isRequested === true) this.#repeated.delete(object.name);
       return [object.name];
@@ -79,13 +82,13 @@ class HttpsReconciler implements LeaderReconciler {
     const dueMs = Math.max(step.atMs, atMs);
     if (dueMs > clock.now()) return dueMs;
     const { action } = step;
-    const pause = await this.#carryOut(host, action, count, signal);
-    if (pause === undefined) this.#repeated.delete(host);
-    else this.#repeated.set(host, { action, count: count + 1, atMs: clock.now() + pause });
+    const retryDelay = await this.#runAction(host, action, count, signal);
+    if (retryDelay === undefined) this.#repeated.delete(host);
+    else this.#repeated.set(host, { action, count: count + 1, atMs: clock.now() + retryDelay });
     return clock.now();
   }
 
-  async #carryOut(
+  async #runAction(
     host: string,
     action: CertificateAction,
     repeats: number,

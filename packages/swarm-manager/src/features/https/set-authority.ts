@@ -24,20 +24,20 @@ export async function setAuthority(
     throw managersTooOld(store.view(), ISSUERS);
   const { directoryUrl, trustedRoots, email } = request;
   // Read in a transaction, so that a follower fails here, before any request is sent to the CA.
-  const present = await store.update((tx) => issuersOf(tx)?.acme);
+  const current = await store.update((tx) => issuersOf(tx)?.acme);
   const { key, ...registered } = await withDeadline(clock, ACME_STEP_MS, async (signal) => {
     const registerWith = async (key: string) => ({
       key,
       ...(await register(issuer.connect({ directoryUrl, trustedRoots, key }, signal), request)),
     });
-    if (present?.directoryUrl !== directoryUrl) return registerWith(issuer.createKey());
-    return registerWith(present.key).catch((error: unknown) => {
+    if (current?.directoryUrl !== directoryUrl) return registerWith(issuer.createKey());
+    return registerWith(current.key).catch((error: unknown) => {
       // The key of a deactivated account is refused for good.
       if (failureOf(error).type !== "unauthorized") throw error;
       return registerWith(issuer.createKey());
     });
   }).catch((error: unknown) => {
-    throw isControlError(error) ? error : unusable(request, error);
+    throw isControlError(error) ? error : unusableCaError(request, error);
   });
   const access = { directoryUrl, trustedRoots, key };
   await store.update((tx) => {
@@ -67,7 +67,7 @@ async function register(
   return { termsUrl, url: await acme.register(request) };
 }
 
-function unusable({ directoryUrl }: AcmeRequest, error: unknown): ControlError {
+function unusableCaError({ directoryUrl }: AcmeRequest, error: unknown): ControlError {
   const failure = failureOf(error);
   // eslint-disable-next-line waggle/codes -- This is a text of OpenSSL.
   const isUntrusted = /self.signed|unable to (verify|get)/.test(failure.message);

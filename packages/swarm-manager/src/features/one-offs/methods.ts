@@ -28,8 +28,8 @@ import { requireNoDataRollback } from "../stacks/data/abandoned-writers.ts";
 import { writeFile } from "../stacks/files.ts";
 import { DEPLOY_REQUEST_TIMEOUT_MS, STACK_TEXT_MAX } from "../stacks/limits.ts";
 import { stackSpecSchema } from "../stacks/methods.ts";
-import { propose } from "../stacks/proposal.ts";
-import { resolve } from "../stacks/write-service.ts";
+import { buildProposal } from "../stacks/proposal.ts";
+import { resolveReferences } from "../stacks/write-service.ts";
 import { requireConfined } from "../users/access/guard.ts";
 import type { OneOffCommand, OneOffRequest, OneOffWrites } from "./api.ts";
 import { ONE_OFFS_MAX } from "./limits.ts";
@@ -66,11 +66,11 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
     run: async (context, request) => {
       checkParameters(createRequest, "request", request);
       const { store, newId } = context;
-      await store.update(requireRoom);
+      await store.update(requireOneOffAllowed);
       const originIn = await prepareOrigin(context, request);
       const id = newId();
       await store.update((tx) => {
-        requireRoom(tx);
+        requireOneOffAllowed(tx);
         const spec = validSpec(oneOffSpec(tx, originIn(tx), request.command, id));
         requireNoDataRollback(tx, spec.labels[STACK_LABEL] ?? "");
         writeNewService(tx, { id, spec, newId });
@@ -89,7 +89,7 @@ export const oneOffWrites: WriteMethods<OneOffWrites> = {
   },
 };
 
-function requireRoom(view: View): void {
+function requireOneOffAllowed(view: View): void {
   if (understoodVersion(view) < ONE_OFFS_SINCE)
     throw managersTooOld(view, { kind: "service", path: "oneOff", stateVersion: ONE_OFFS_SINCE });
   if (view.countBy("service", "label", ONE_OFF_LABEL) >= ONE_OFFS_MAX)
@@ -113,7 +113,7 @@ async function prepareOrigin(
   { service: name, stack }: OneOffRequest,
 ): Promise<(tx: Transaction) => ServiceSpec> {
   if (stack === undefined) return (tx) => deployedSpec(tx, context, name);
-  const { content, files } = await withFork(context, (work) => propose(work, stack));
+  const { content, files } = await withFork(context, (work) => buildProposal(work, stack));
   const wanted = content.services.find(({ spec }) => spec.name === name);
   if (wanted === undefined || content.services.length > 1)
     throw invalid(`the spec of the stack must have only the service ${name}`);
@@ -123,7 +123,7 @@ async function prepareOrigin(
       const isNeeded = wanted.networks.some((each) => each.name === spec.name);
       if (isNeeded && !tx.byName("network", spec.name)) writeNewNetwork(tx, context.newId(), spec);
     }
-    return resolve(tx, wanted);
+    return resolveReferences(tx, wanted);
   };
 }
 

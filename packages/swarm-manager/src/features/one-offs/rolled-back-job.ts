@@ -1,7 +1,7 @@
 import type { ServiceSpec, View } from "@waggle/swarm-state";
 import { runsImmediately } from "../../control/methods/service.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
-import { resolve } from "../stacks/write-service.ts";
+import { resolveReferences } from "../stacks/write-service.ts";
 
 /**
  * The spec of a job in the revision that a rollback has restored. A rollback writes no jobs, because that would run them.
@@ -16,7 +16,8 @@ export function rolledBackJob(view: View, name: string): ServiceSpec | undefined
     const inEffect = isUnreached ? lastGoodOf(history) : deployment;
     if (inEffect?.rollbackTo === undefined) continue;
     const wanted = contentOf(view, inEffect).services.find(({ spec }) => spec.name === name);
-    if (wanted !== undefined && runsImmediately(wanted.spec)) return resolve(view, wanted);
+    if (wanted !== undefined && runsImmediately(wanted.spec))
+      return resolveReferences(view, wanted);
   }
   return undefined;
 }

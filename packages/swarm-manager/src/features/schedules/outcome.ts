@@ -9,7 +9,7 @@ import { durationText, errorText, namedNode, namedTask, stopText } from "../../r
 /** The outcome of the job's current run, or `undefined` if it is still running. */
 export function outcomeOf(view: View, job: ScheduledJob, nowMs: number): RunEnd | undefined {
   if (isScaledToZero(job)) return { state: "failed", message: "the job was scaled to 0" };
-  const end = endOfTasks(view, job);
+  const end = outcomeFromTasks(view, job);
   if (end !== undefined || nowMs < timeLimitOf(job)) return end;
   const limit = durationText(job.schedule.spec.timeoutMs ?? 0);
   const [task] = view.listBy("task", "job", keyOfRun(job));
@@ -22,7 +22,7 @@ function keyOfRun({ id, jobStatus }: ScheduledJob): string {
   return jobKey(id, jobStatus?.iteration ?? 0);
 }
 
-function endOfTasks(view: View, job: ScheduledJob): RunEnd | undefined {
+function outcomeFromTasks(view: View, job: ScheduledJob): RunEnd | undefined {
   if (view.countBy("task", "job", keyOfRun(job)) > 0) return undefined;
   const tasks = [...view.tasksOfService(job.id)].filter((task) => isInCurrentRun(job, task));
   const replicas = groupReplicas(job, tasks);
@@ -34,11 +34,11 @@ function endOfTasks(view: View, job: ScheduledJob): RunEnd | undefined {
   const last = unfinished?.tasks.at(-1);
   if (last === undefined) return { state: "succeeded", message: "" };
   const exitCode = endedByItself(last) ? last.status.container?.exitCode : undefined;
-  const message = `task ${namedTask(view, last).name} ${fateOf(view, last)}`;
+  const message = `task ${namedTask(view, last).name} ${describeTaskEnd(view, last)}`;
   return { state: "failed", message, failedTaskId: last.id, exitCode };
 }
 
-function fateOf(view: View, task: Task): string {
+function describeTaskEnd(view: View, task: Task): string {
   const { status, stopCause, nodeId } = task;
   const node = namedNode(view, nodeId).name;
   if (status.state === "rejected") return `could not start on ${node}: ${errorText(task)}`;

@@ -89,10 +89,10 @@ function demandOf(view: View, { services }: RevisionSpec, network: NetworkSpec):
   let spread = 0;
   for (const spec of specs) {
     // Constraints may leave a single node.
-    const isFree = spec.task.placement.constraints.length === 0;
-    const tasks = concurrentTasks(spec, isFree ? allNodes : 1);
+    const isUnconstrained = spec.task.placement.constraints.length === 0;
+    const tasks = concurrentTasks(spec, isUnconstrained ? allNodes : 1);
     addresses += tasks + (spec.endpoint?.mode === "dnsrr" ? 0 : 1);
-    spread = isFree ? spread + tasks : Math.max(spread, 1);
+    spread = isUnconstrained ? spread + tasks : Math.max(spread, 1);
   }
   const nodes = network.ingress ? allNodes : Math.min(allNodes, spread);
   return { serviceNames: new Set(specs.map(({ name }) => name)), addresses, nodes };

@@ -30,15 +30,15 @@ import { withErrorContext } from "./proposal.ts";
 import { removableNetworks } from "./remove.ts";
 import { Rollout } from "./rollout.ts";
 import type { DeploymentTimes } from "./service-health.ts";
-import { update, writeService, type WriteContext } from "./write-service.ts";
+import { updateStackService, writeService, type WriteContext } from "./write-service.ts";
 
-type End = Extract<DeploymentStep, { type: "end" }>;
+type EndStep = Extract<DeploymentStep, { type: "end" }>;
 
 /**
  * Takes the next steps of the stack's deployment, and records them in the same transaction. Returns when to call it
  * again, unless the stack or what belongs to it changes before.
  */
-export function advance(
+export function advanceDeployment(
   tx: Transaction,
   stack: Stack,
   { newId, graceUntilMs }: { readonly newId: () => string; readonly graceUntilMs: number },
@@ -49,9 +49,9 @@ export function advance(
     return tx.nowMs;
   }
   const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
-  const writing = { tx: guardTransaction(tx, caller), rollout, newId };
+  const context = { tx: guardTransaction(tx, caller), rollout, newId };
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
-  const first = dataStep(writing, stack, times);
+  const first = dataStep(context, stack, times);
   if (first?.type === "wait") return first.untilMs;
   if (first !== undefined) {
     const change =
@@ -65,10 +65,12 @@ export function advance(
   const next = nextSteps(rollout, times, (name) => hasOtherImage(rollout, stack, name));
   const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
   if (steps.length === 0) return wakeAtMs;
-  let ending: End | undefined;
-  for (const step of nextStepBatch(steps)) ending ??= attempt(writing, step);
+  let ending: EndStep | undefined;
+  for (const step of nextStepBatch(steps)) ending ??= tryStep(context, step);
   const advanced = { ...stack, progress: [...rollout.progress.values()] };
-  tx.update(ending === undefined ? advanced : end({ ...writing, tx }, advanced, ending));
+  tx.update(
+    ending === undefined ? advanced : finishDeployment({ ...context, tx }, advanced, ending),
+  );
   return wakeAtMs;
 }
 
@@ -85,15 +87,15 @@ function nextStepBatch(steps: readonly DeploymentStep[]): DeploymentStep[] {
 }
 
 /** Applies a step, and handles its rejection. The spec was valid when it was submitted. But since then, somebody may have taken a port or removed a secret. */
-function attempt(writing: WriteContext, step: DeploymentStep): End | undefined {
+function tryStep(context: WriteContext, step: DeploymentStep): EndStep | undefined {
   if (step.type === "end") return step;
   try {
-    applyStep(writing, step);
+    applyStep(context, step);
     return undefined;
   } catch (thrown) {
     const error = controlErrorOf(thrown);
     if (!isControlError(error)) throw error;
-    const { tx, rollout } = writing;
+    const { tx, rollout } = context;
     const failure = { service: subjectOf(step), message: error.message };
     if (step.type === "create-network") return { type: "end", failure };
     // A failed rollback has no fallback, so its refused write is retried. That gives the user time to remove the cause.
@@ -101,45 +103,45 @@ function attempt(writing: WriteContext, step: DeploymentStep): End | undefined {
       step.type === "write" && rollout.isRollback
         ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
         : { state: "failed", failure };
-    record(writing, failure.service, change);
+    record(context, failure.service, change);
     return undefined;
   }
 }
 
-function subjectOf(step: Exclude<DeploymentStep, End>): string {
+function subjectOf(step: Exclude<DeploymentStep, EndStep>): string {
   if ("name" in step) return step.name;
   if (step.type === "create-network") return step.spec.name;
   return (step.type === "write" ? step.wanted : step.service).spec.name;
 }
 
 /** Applies one deployment step. @throws the errors of the control API. */
-export function applyStep(writing: WriteContext, step: Exclude<DeploymentStep, End>): void {
-  const { tx, newId } = writing;
+export function applyStep(context: WriteContext, step: Exclude<DeploymentStep, EndStep>): void {
+  const { tx, newId } = context;
   const name = subjectOf(step);
   switch (step.type) {
     case "create-network":
-      writeNetworkFor(tx, newId(), step.spec, writing.rollout.content);
+      writeNetworkFor(tx, newId(), step.spec, context.rollout.content);
       break;
     case "write":
-      createNetworks(writing, step.wanted);
-      record(writing, name, { ...writeService(writing, step.wanted), state: "updating" });
+      createNetworks(context, step.wanted);
+      record(context, name, { ...writeService(context, step.wanted), state: "updating" });
       break;
     case "resume":
-      update(writing, step.service, { spec: step.service.spec });
+      updateStackService(context, step.service, { spec: step.service.spec });
       break;
     case "replace":
       // Its replica is then without a task. The write of the service makes the orchestrator notice that.
       tx.update({ ...step.task, desiredState: "remove", mayStay: undefined });
       tx.update(requireObject(tx, "service", step.task.serviceId));
-      record(writing, name, { state: "updating" });
+      record(context, name, { state: "updating" });
       break;
     case "record":
-      record(writing, name, step.change);
+      record(context, name, step.change);
       break;
     case "remove":
       // The service may be deleted already: each service that conflicts with it yields a step to remove it.
       if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
-      record(writing, name, { serviceId: undefined });
+      record(context, name, { serviceId: undefined });
   }
 }
 
@@ -172,8 +174,12 @@ function record(
 }
 
 /** Finishes a deployment. A failed deployment and its rollback are written together, so that no leader finds only the first. */
-function end(writing: WriteContext, stack: Stack, { failure, isFinal }: End): Stack {
-  const { tx, rollout } = writing;
+function finishDeployment(
+  context: WriteContext,
+  stack: Stack,
+  { failure, isFinal }: EndStep,
+): Stack {
+  const { tx, rollout } = context;
   const state = failure === undefined ? "deployed" : "failed";
   const jobsRanIn = failure === undefined ? jobRunsOf(tx, stack) : undefined;
   const ended: Stack = { ...stack, deployment: { ...stack.deployment, state, failure, jobsRanIn } };
@@ -183,27 +189,27 @@ function end(writing: WriteContext, stack: Stack, { failure, isFinal }: End): St
   }
   const { author, caller, onFailure, timeoutMs } = stack.deployment;
   const target =
-    isFinal === true || onFailure === "stop" ? undefined : rollbackAfter(writing, stack);
+    isFinal === true || onFailure === "stop" ? undefined : rollbackAfter(context, stack);
   if (target === undefined) return ended;
-  const order = { ...target, author, caller, onFailure, timeoutMs };
-  return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, order) };
+  const intent = { ...target, author, caller, onFailure, timeoutMs };
+  return { ...stack, ...beginDeployment(tx, { stack, before: deploymentsOf(ended) }, intent) };
 }
 
 type Target = Pick<DeploymentIntent, "revisionId" | "source" | "rollbackTo" | "keptImages">;
 
 /** What the rollback after the failure of the stack's deployment restores. Undefined if none follows. */
-function rollbackAfter(writing: WriteContext, stack: Stack): Target | undefined {
-  const { tx, rollout } = writing;
+function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined {
+  const { tx, rollout } = context;
   if (rollout.isRollback) {
     const { source, rollbackTo } = stack.deployment;
     const switched = switchImages(rollout, stack);
-    return switched && { source, rollbackTo, ...writeMixed(writing, switched) };
+    return switched && { source, rollbackTo, ...writeMixed(context, switched) };
   }
   const good = lastGoodOf(stack.history);
   if (good === undefined) return undefined;
   const { revisionId, source, number: rollbackTo } = good;
   const mixed = keepImages(rollout, stack, contentOf(tx, good));
-  return { revisionId, source, rollbackTo, ...(mixed && writeMixed(writing, mixed)) };
+  return { revisionId, source, rollbackTo, ...(mixed && writeMixed(context, mixed)) };
 }
 
 /** Stores the content of a partial rollback. It is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */

@@ -2,7 +2,7 @@
 // to become healthy, so they are all written concurrently. That also starts a new cluster.
 import type { StackService } from "@waggle/swarm-state";
 import { controlErrorOf, isControlError } from "../../errors.ts";
-import { isMissing, type Member } from "../../planner/clusters/members.ts";
+import { isMissing, type ClusterMember } from "../../planner/clusters/members.ts";
 import { isAvailable } from "../../planner/task-predicates.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
 import { pinnedVolumesOf } from "../../planner/volumes/pins.ts";
@@ -10,7 +10,7 @@ import type { Rollout } from "./rollout.ts";
 import { replacesTask } from "./write-service.ts";
 
 /** The member of its cluster that keeps a service from being written, until that one's `steadyAtMs`. */
-export function awaitedMember(rollout: Rollout, wanted: StackService): Member | undefined {
+export function awaitedMember(rollout: Rollout, wanted: StackService): ClusterMember | undefined {
   if (!wouldStop(rollout, wanted)) return undefined;
   const { name } = wanted.spec;
   const members = rollout.clusterMembers(name);
@@ -28,7 +28,7 @@ export function awaitedMember(rollout: Rollout, wanted: StackService): Member | 
   return others.toSorted((a, b) => a.steadyAtMs - b.steadyAtMs).at(-1);
 }
 
-export function waitText({ name, steadyAtMs }: Member): string {
+export function waitText({ name, steadyAtMs }: ClusterMember): string {
   return `waits until ${name} of its cluster ${steadyAtMs === Infinity ? "is ready" : "has run for a while"}`;
 }
 
@@ -36,7 +36,7 @@ export function waitText({ name, steadyAtMs }: Member): string {
  * Whether the deployment can do without those replicas of the service that have lost their node. A cluster with its majority
  * still serves, so the rest of the stack can be deployed.
  */
-export function isSpared(rollout: Rollout, name: string): boolean {
+export function toleratesLostReplicas(rollout: Rollout, name: string): boolean {
   const members = rollout.clusterMembers(name);
   const summary = rollout.taskSummary(name);
   const hasMajority = members.filter(isMissing).length < members.length / 2;

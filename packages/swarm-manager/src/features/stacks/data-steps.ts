@@ -21,14 +21,14 @@ export type DataStep =
 
 /** Returns the next data step. A deployment takes a recovery point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
 export function dataStep(
-  writing: WriteContext,
+  context: WriteContext,
   stack: Stack,
   times: DeploymentTimes,
 ): DataStep | undefined {
-  const { rollout } = writing;
+  const { rollout } = context;
   const { data, point, skipsPoint } = stack.deployment;
   if (data !== undefined && data.phase !== "done") {
-    const next = advanceData(writing, data, times.beganAtMs);
+    const next = advanceData(context, data, times.beganAtMs);
     if (typeof next === "string")
       return { type: "fail", failure: { service: stack.name, message: next } };
     return deepEqual(next, data)

@@ -15,7 +15,7 @@ import { beginDeployment, recordsSource } from "./deployments.ts";
 import { requireNoAwaitedJob } from "./earlier-jobs.ts";
 import { writeFile } from "./files.ts";
 import { DEPLOYMENT_TIMEOUT_MS } from "./limits.ts";
-import { type Proposal, propose, runningContent } from "./proposal.ts";
+import { type Proposal, buildProposal, runningContent } from "./proposal.ts";
 import { simulateDeployment } from "./dry-run.ts";
 import { Rollout } from "./rollout.ts";
 import { awaitedDeployment, deploymentInProgress } from "./deployment-order.ts";
@@ -36,7 +36,7 @@ export async function deployStack(
     const view = work.fork.view();
     const stack = findStack(view, name);
     const latest = stack?.deployment;
-    const proposal = await propose(work, request);
+    const proposal = await buildProposal(work, request);
     const isSame = latest !== undefined && deepEqual(contentOf(view, latest), proposal.content);
     const addsForce = request.force === true && latest?.isForced !== true;
     const addsData = request.withData === true && latest?.data === undefined;
@@ -63,20 +63,20 @@ export async function deployStack(
   const data = await chooseRollbackData(context, store.view(), request, proposal);
   for (const file of proposal.files) await store.update((tx) => writeFile(tx, file));
   const written = await store.update((tx) => {
-    const present = findStack(tx, name)?.deployment.number ?? 0;
-    if (present !== version) return undefined;
+    const currentVersion = findStack(tx, name)?.deployment.number ?? 0;
+    if (currentVersion !== version) return undefined;
     return writeDeployment(tx, context, request, { ...proposal, pins, data });
   });
   // Throw only after the transaction, so that the competing revision is committed and readable when the client gets the error.
-  if (written === undefined) throw changedMeanwhile(name);
+  if (written === undefined) throw concurrentChangeError(name);
   return written;
 }
 
-function requireVersion(name: string, present: number, seen: number | undefined): void {
-  if (seen !== undefined && seen !== present) throw changedMeanwhile(name);
+function requireVersion(name: string, currentVersion: number, seen: number | undefined): void {
+  if (seen !== undefined && seen !== currentVersion) throw concurrentChangeError(name);
 }
 
-function changedMeanwhile(name: string): ControlError {
+function concurrentChangeError(name: string): ControlError {
   return precondition(
     `stack ${name} was deployed or removed in the meantime. Nothing was changed. Look at the new plan, and try again.`,
   );

@@ -9,7 +9,7 @@ import { MOMENTS_SINCE, SOURCES_SINCE, understoodVersion } from "@waggle/swarm-s
 import { runsImmediately } from "../../control/methods/service.ts";
 import { isUntouched } from "../../rules/revision-runs.ts";
 import { cancelJobs } from "./earlier-jobs.ts";
-import { firstProgress } from "./initial-progress.ts";
+import { initialProgress } from "./initial-progress.ts";
 import { DEPLOYMENTS_KEPT } from "./limits.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { Rollout } from "./rollout.ts";
@@ -28,10 +28,10 @@ export function recordsSource(view: View): boolean {
 export function beginDeployment(
   tx: Transaction,
   { stack, before }: { readonly stack: Stack | undefined; readonly before: readonly Deployment[] },
-  order: DeploymentIntent,
+  intent: DeploymentIntent,
 ): Pick<Stack, "deployment" | "history" | "progress"> {
   const number = (before.at(-1)?.number ?? 0) + 1;
-  const deployment: Deployment = { ...order, number, createdAtMs: tx.nowMs, state: "deploying" };
+  const deployment: Deployment = { ...intent, number, createdAtMs: tx.nowMs, state: "deploying" };
   const good = lastGoodOf(before);
   const marksLast = stack && isUntouched(stack) && understoodVersion(tx) >= MOMENTS_SINCE;
   const history = before
@@ -41,13 +41,13 @@ export function beginDeployment(
       each.state === "deploying" ? { ...each, state: "replaced" } : each,
     );
   deleteRevisions(tx, before, [...history, deployment]);
-  const progress = firstProgress(tx, contentOf(tx, deployment), { stack, nowMs: tx.nowMs });
+  const progress = initialProgress(tx, contentOf(tx, deployment), { stack, nowMs: tx.nowMs });
   if (stack === undefined) return { deployment, history, progress };
   const rollout = Rollout.of(tx, { ...stack, deployment, progress });
   // In this transaction, so that no job begins in between.
   cancelJobs(tx, rollout);
   // Managers of earlier releases cannot store `isForced`. The jobs were cancelled above in either case.
-  const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? order.isForced : undefined;
+  const isForced = understoodVersion(tx) >= FORCE_STATE_VERSION ? intent.isForced : undefined;
   return {
     deployment: { ...deployment, isForced },
     history,

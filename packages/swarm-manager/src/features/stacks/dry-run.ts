@@ -19,9 +19,9 @@ import type { FileKind } from "../../rules/stack-members.ts";
 import { guardTransaction } from "../users/access/guard.ts";
 import { applyStep } from "./advance.ts";
 import type { DeployRequest, StackChange } from "./api.ts";
-import { differences, routeName } from "./spec-diff.ts";
+import { describeSpecChanges, routeName } from "./spec-diff.ts";
 import { givenName, writeFile } from "./files.ts";
-import { firstProgress } from "./initial-progress.ts";
+import { initialProgress } from "./initial-progress.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { networksUsedBy, requireFreeAddresses } from "./address-capacity.ts";
 import { outageOf } from "./outage.ts";
@@ -99,7 +99,7 @@ export function plannedRollout(
   const view = fork.view();
   const setup = { name, content, isRollback: restores !== undefined, isForced: force };
   const stack = findStack(view, name);
-  return new Rollout(view, setup, firstProgress(view, content, { stack, nowMs: time.nowMs }));
+  return new Rollout(view, setup, initialProgress(view, content, { stack, nowMs: time.nowMs }));
 }
 
 function change(
@@ -150,7 +150,7 @@ function simulateService(
   const made = change(isJob(next.spec) ? "job" : "service", name, action);
   if (old === undefined)
     return { ...made, details: routesOf(next).map((route) => `route ${routeName(route)}`) };
-  const details = differences(view, asStackService(view, old), asStackService(view, next));
+  const details = describeSpecChanges(view, asStackService(view, old), asStackService(view, next));
   const replaced = [...view.listBy("task", "running", old.id)].filter(
     (task) =>
       isLive(task) &&

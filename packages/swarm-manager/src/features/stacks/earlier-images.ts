@@ -18,10 +18,10 @@ export function earlierImageWarnings(
     contentOf(view, earlier).services.map(({ spec }) => [spec.name, spec]),
   );
   return content.services.flatMap(({ spec }) => {
-    const present = view.byName("service", spec.name)?.spec;
+    const current = view.byName("service", spec.name)?.spec;
     const old = earlierSpecs.get(spec.name);
-    if (present === undefined || old === undefined || !hasSameImage(old, spec)) return [];
-    if (!changesImageOnData(view, present, spec)) return [];
-    return `${spec.name} has data, and goes back from ${imageName(present)} to ${imageName(spec)} of revision ${earlier.number}. An older image may refuse or damage data that a newer one has written.`;
+    if (current === undefined || old === undefined || !hasSameImage(old, spec)) return [];
+    if (!changesImageOnData(view, current, spec)) return [];
+    return `${spec.name} has data, and goes back from ${imageName(current)} to ${imageName(spec)} of revision ${earlier.number}. An older image may refuse or damage data that a newer one has written.`;
   });
 }

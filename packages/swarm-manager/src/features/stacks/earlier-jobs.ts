@@ -15,7 +15,8 @@ import { getsNewTasks } from "./write-service.ts";
 export function awaitedJobs(rollout: Rollout): Service[] {
   if (rollout.isForced) return [];
   return earlierJobs(rollout).filter(
-    (job) => (job.schedule === undefined || endsItsRun(rollout, job)) && isUnderWay(rollout, job),
+    (job) =>
+      (job.schedule === undefined || endsItsRun(rollout, job)) && isJobInProgress(rollout, job),
   );
 }
 
@@ -45,7 +46,7 @@ export function jobWarnings(rollout: Rollout, nowMs: number): string[] {
       .filter((job) => !cancelled.includes(job))
       .map(({ spec }) => `The job ${spec.name} is running. No service changes until it has ended.`),
     ...cancelled.map((job) =>
-      isUnderWay(rollout, job)
+      isJobInProgress(rollout, job)
         ? `The job ${job.spec.name} is running, and is stopped half way.`
         : `The job ${job.spec.name} of the earlier revision starts no further task.`,
     ),
@@ -75,7 +76,7 @@ function endsItsRun({ services }: Rollout, { spec }: Service): boolean {
   return !isScheduled(wanted) || givesUpVolume(spec, wanted);
 }
 
-function isUnderWay(rollout: Rollout, job: Service): boolean {
+function isJobInProgress(rollout: Rollout, job: Service): boolean {
   const tasks = [...rollout.view.tasksOfService(job.id)];
   if (tasks.some(mayBeRunning)) return true;
   const summary = rollout.taskSummary(job.spec.name);
@@ -106,7 +107,7 @@ function isLost(task: Task): boolean {
 function mustBeCancelled(rollout: Rollout, job: Service, nowMs: number): boolean {
   const summary = rollout.taskSummary(job.spec.name);
   if (job.schedule !== undefined || summary === undefined) return false;
-  if (!rollout.isForced && isUnderWay(rollout, job)) return givenUpAtMs(rollout, job) <= nowMs;
+  if (!rollout.isForced && isJobInProgress(rollout, job)) return givenUpAtMs(rollout, job) <= nowMs;
   const { wanted, completed, running, starting, waiting, lost, lastAttempt } = summary;
   const hasTasks = running.length + starting.length + waiting.length > 0;
   const isOpen = hasTasks || (completed + lost.length < wanted && lastAttempt === undefined);

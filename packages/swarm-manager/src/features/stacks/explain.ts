@@ -1,13 +1,13 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { Deployment, Service, Stack, View } from "@waggle/swarm-state";
 import { explainClusters } from "../../explain/clusters.ts";
-import { type ExplainContext, info, problem, ranked } from "../../explain/context.ts";
+import { type ExplainContext, info, problem, rankFindings } from "../../explain/context.ts";
 import { explainService } from "../../explain/explain-service.ts";
 import type { Explanation, Finding } from "../../explain/explanation.ts";
 import { FINDINGS_MAX, PROBLEMS_PER_SERVICE_MAX } from "../../explain/limits.ts";
 import { explainOneOffs } from "../../explain/one-offs.ts";
 import { explainSchedule } from "../../explain/schedule.ts";
-import { standbysOfServices } from "../../explain/standby.ts";
+import { explainServiceStandbys } from "../../explain/standby.ts";
 import { isScheduledJob } from "../../rules/schedules/runs.ts";
 import { findStack, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { pluralize, namedTask } from "../../rules/format.ts";
@@ -29,7 +29,7 @@ export async function explainStack(
   const specs = membersOf(view, "service", name).map(({ spec }) => spec);
   findings.push(...explainClusters(view, specs));
   findings.push(...explainOneOffs(view, membersOf(view, "service", name)));
-  findings.push(...(await standbysOfServices(context, membersOf(view, "service", name))));
+  findings.push(...(await explainServiceStandbys(context, membersOf(view, "service", name))));
   for (const job of membersOf(view, "service", name).filter(isScheduledJob))
     for (const finding of explainSchedule(view, job))
       findings.push({ ...finding, text: `${job.spec.name}: ${finding.text}` });
@@ -41,7 +41,7 @@ export async function explainStack(
     summary:
       isRemoving === true ? "It is being removed." : `${stateText(deployment)} Ready: ${ready}.`,
     // Remove duplicates: the schedule findings of a job that is not ready were added twice.
-    findings: ranked([...new Map(findings.map((each) => [each.text, each])).values()]),
+    findings: rankFindings([...new Map(findings.map((each) => [each.text, each])).values()]),
   };
 }
 

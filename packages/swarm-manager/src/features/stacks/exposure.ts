@@ -60,8 +60,8 @@ function hostLosses({ before, after }: BeforeAndAfter, host: string): string[] {
     const route = routeAt(next, path);
     if (routeAt(old, path)?.password === undefined || !route || !isOpen(route)) continue;
     const name = routeName({ host, path });
-    const way = name === routeName(route) ? "" : `, through the route ${routeName(route)}`;
-    losses.push(`${name} loses its password. It will be open to everyone${way}.`);
+    const viaRoute = name === routeName(route) ? "" : `, through the route ${routeName(route)}`;
+    losses.push(`${name} loses its password. It will be open to everyone${viaRoute}.`);
   }
   return losses;
 }

@@ -33,7 +33,7 @@ export function failureGracePeriodOf(
   timeoutMs: number,
 ): FailureGracePeriod {
   const failure = rollout.taskSummary(name)?.failures.at(-1);
-  if (failure === undefined || !mayWait(failure)) return { ms: FAILING_MS_MAX };
+  if (failure === undefined || !mayHaveMissedDependency(failure)) return { ms: FAILING_MS_MAX };
   const needed = dependenciesOf(rollout, name);
   const isStarting = (other: string): boolean =>
     rollout.hasNewTasks(other) && !isJobIn(rollout, other);
@@ -66,7 +66,7 @@ function isServer({ service, jobIteration }: Task): boolean {
 }
 
 /** Whether the task's program actually started, and so may have failed only because another service was not up yet. */
-function mayWait({ status }: Task): boolean {
+function mayHaveMissedDependency({ status }: Task): boolean {
   if (status.state === "rejected" || taskReasonOf(status) === "not-started") return false;
   return !NOT_STARTED.includes(status.container?.exitCode);
 }

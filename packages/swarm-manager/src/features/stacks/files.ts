@@ -27,7 +27,7 @@ export function givenName({ name, labels }: FileContent): string {
  * content does. The suffix of a new name is random: a hash would let those who can list secrets guess a password.
  * @throws ControlError `invalid-argument`
  */
-export function fileFinder(
+export function createFileFinder(
   view: View,
   { kind, stack, newId }: { kind: FileKind; stack: string; newId: () => string },
 ): (given: FileContent) => StackFile {
@@ -47,7 +47,7 @@ export function fileFinder(
     const id = found?.id ?? newId();
     const start = given.name.slice(0, FILE_NAME_LENGTH_MAX - SUFFIX_LENGTH - 1);
     const name = found?.spec.name ?? `${start}-${id.slice(-SUFFIX_LENGTH)}`;
-    return { kind, id, spec: { ...managed(withStackLabel(given, stack)), name } };
+    return { kind, id, spec: { ...withManagedLabel(withStackLabel(given, stack)), name } };
   };
 }
 
@@ -61,7 +61,7 @@ export function isManaged({ labels }: FileContent): boolean {
 }
 
 /** Returns the spec with the label that lets the managers delete it. */
-export function managed(spec: FileContent): FileContent {
+export function withManagedLabel(spec: FileContent): FileContent {
   return { ...spec, labels: { ...spec.labels, [FILE_LABEL]: givenName(spec) } };
 }
 

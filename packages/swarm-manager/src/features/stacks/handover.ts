@@ -6,7 +6,7 @@ import { deployedServices } from "../../rules/stack-members.ts";
 import type { Rollout } from "./rollout.ts";
 
 /** What the tasks of earlier revisions still hold. */
-interface Held {
+interface HeldResources {
   /** The names of removed services. */
   readonly names: ReadonlySet<string>;
   /** The volumes that their services no longer mount. */
@@ -17,7 +17,7 @@ interface Held {
 export class Handover {
   readonly #rollout: Rollout;
   #givers: ReadonlyMap<string, readonly Service[]> | undefined;
-  #held: Held | undefined;
+  #held: HeldResources | undefined;
 
   constructor(rollout: Rollout) {
     this.#rollout = rollout;
@@ -63,7 +63,7 @@ export class Handover {
     return givers;
   }
 
-  #findHeld(): Held {
+  #findHeld(): HeldResources {
     const { view, name } = this.#rollout;
     const held = { names: new Set<string>(), volumes: new Set<string>() };
     for (const id of view.servicesOfTasks({ label: `${STACK_LABEL}=${name}` })) {

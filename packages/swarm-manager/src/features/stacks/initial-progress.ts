@@ -6,7 +6,7 @@ import { hasRunIn } from "./last-run.ts";
 import { Rollout } from "./rollout.ts";
 
 /** The progress of a deployment that begins. It continues where the latest one of `stack` did not reach a service. */
-export function firstProgress(
+export function initialProgress(
   view: View,
   { services }: RevisionSpec,
   { stack, nowMs }: { readonly stack: Stack | undefined; readonly nowMs: number },

@@ -3,16 +3,16 @@
 // rollback gives it the other image.
 import type { KeptImage, RevisionSpec, Stack, StackService, View } from "@waggle/swarm-state";
 import { contentOf, deploymentsOf } from "../../rules/stack-members.ts";
-import { firstFew } from "../../rules/format.ts";
+import { abbreviateList } from "../../rules/format.ts";
 import { changesImageOnData } from "./data/shared-data.ts";
-import { isUnderWay, ranWell } from "./last-run.ts";
+import { hasStartedNewTasks, ranWell } from "./last-run.ts";
 import { NAMED_VALUES_MAX, STACK_TEXT_MAX } from "./limits.ts";
 import { imageName } from "./moved-tags.ts";
 import type { Rollout } from "./rollout.ts";
 import { valueChanges } from "./value-changes.ts";
 
 /** A service as one of the stack's deployments has it. */
-interface Choice {
+interface ImageChoice {
   readonly number: number;
   readonly content: RevisionSpec;
   readonly service: StackService;
@@ -70,28 +70,28 @@ export function hasOtherImage(rollout: Rollout, stack: Stack, name: string): boo
   return otherChoiceOf(rollout, stack, name) !== undefined;
 }
 
-function lastRunOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
+function lastRunOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | undefined {
   const { state, lastRanIn } = rollout.progress.get(name) ?? {};
-  const isStarting = state === "updating" && isUnderWay(rollout, name);
+  const isStarting = state === "updating" && hasStartedNewTasks(rollout, name);
   const number = isStarting || ranWell(rollout, name) ? stack.deployment.number : lastRanIn;
   const choice = serviceIn(rollout, stack, name, number);
   return choice && { ...choice, reason: isStarting ? "starting" : "ran-well" };
 }
 
 /** The next image to try for a service. A service changes its image at most twice: from the kept one to the restored one, and back. */
-function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): Choice | undefined {
+function otherChoiceOf(rollout: Rollout, stack: Stack, name: string): ImageChoice | undefined {
   const { rollbackTo, keptImages, onFailure, data } = stack.deployment;
   // The newer image would change the restored data again.
   if (data !== undefined) return undefined;
-  const present = rollout.services.get(name);
-  if (rollbackTo === undefined || onFailure === "stop" || present === undefined) return undefined;
+  const current = rollout.services.get(name);
+  if (rollbackTo === undefined || onFailure === "stop" || current === undefined) return undefined;
   const kept = keptImages?.find(({ service }) => service === name);
   if (kept !== undefined) {
     const mayTryRestored = kept.reason !== "restored-image-failed" && hasTriedImage(rollout, name);
     return mayTryRestored ? serviceIn(rollout, stack, name, rollbackTo) : undefined;
   }
   const last = serviceIn(rollout, stack, name, rollout.progress.get(name)?.lastRanIn);
-  return last && changesImageOnData(rollout.view, last.service.spec, present.spec)
+  return last && changesImageOnData(rollout.view, last.service.spec, current.spec)
     ? { ...last, reason: "restored-image-failed" }
     : undefined;
 }
@@ -107,7 +107,7 @@ function serviceIn(
   stack: Stack,
   name: string,
   wanted: number | undefined,
-): Choice | undefined {
+): ImageChoice | undefined {
   const content = contentIn(view, stack, wanted);
   if (content === undefined || wanted === undefined) return undefined;
   const service = content.services.find(({ spec }) => spec.name === name);
@@ -124,14 +124,14 @@ function describeMix(
   view: View,
   restored: RevisionSpec,
   content: RevisionSpec,
-  choices: readonly Choice[],
+  choices: readonly ImageChoice[],
 ): MixedRollback {
   const differing = (service: StackService, { services }: RevisionSpec): string[] => {
     const other = services.find(({ spec }) => spec.name === service.spec.name) ?? service;
     return [...valueChanges(view, other, service).keys()];
   };
   const list = (names: readonly string[]): string =>
-    firstFew(names, NAMED_VALUES_MAX, (name) => name.slice(0, STACK_TEXT_MAX));
+    abbreviateList(names, NAMED_VALUES_MAX, (name) => name.slice(0, STACK_TEXT_MAX));
   const reverted = new Map<number, string[]>();
   const keptImages = choices.flatMap(
     ({ number, content: origin, service, reason }): KeptImage[] => {
@@ -157,7 +157,7 @@ function describeMix(
 }
 
 /** Replaces one service in a revision. An image may need the settings that came with it, so they stay too. The other services must still reach it. */
-function withService(base: RevisionSpec, { content, service, reason }: Choice): RevisionSpec {
+function withService(base: RevisionSpec, { content, service, reason }: ImageChoice): RevisionSpec {
   const replace = (other: StackService): StackService => {
     if (other.spec.name !== service.spec.name) return other;
     const networks =

@@ -12,7 +12,7 @@ export function ranWell(rollout: Rollout, name: string): boolean {
 }
 
 /** Whether a new task of this deployment runs, or starts without a crash so far. It may be converting its data. */
-export function isUnderWay(rollout: Rollout, name: string): boolean {
+export function hasStartedNewTasks(rollout: Rollout, name: string): boolean {
   const { state, hasNewTasks } = rollout.progress.get(name) ?? {};
   const summary = rollout.taskSummary(name);
   if (state === "ready" || hasNewTasks !== true || summary === undefined) return false;
@@ -26,5 +26,5 @@ export function isUnderWay(rollout: Rollout, name: string): boolean {
 
 /** Whether the service has run in this deployment, so that a later rollback may keep this version of it. */
 export function hasRunIn(rollout: Rollout, name: string): boolean {
-  return ranWell(rollout, name) || (!rollout.isRollback && isUnderWay(rollout, name));
+  return ranWell(rollout, name) || (!rollout.isRollback && hasStartedNewTasks(rollout, name));
 }

@@ -7,9 +7,9 @@ import type {
   Task,
 } from "@waggle/swarm-state";
 import { runsImmediately } from "../../control/methods/service.ts";
-import type { Member } from "../../planner/clusters/members.ts";
+import type { ClusterMember } from "../../planner/clusters/members.ts";
 import { durationText } from "../../rules/format.ts";
-import { awaitedMember, isSpared } from "./cluster-rollout.ts";
+import { awaitedMember, toleratesLostReplicas } from "./cluster-rollout.ts";
 import { Handover, surplusServices } from "./handover.ts";
 import { failureGracePeriodOf } from "./failure-grace-period.ts";
 import type { Rollout } from "./rollout.ts";
@@ -39,7 +39,7 @@ export interface NextSteps {
 /** Whether a further rollback gives the service another image, if it fails in this one. */
 type HasOtherImage = (name: string) => boolean;
 
-const WAIT = now([]);
+const WAIT = immediately([]);
 
 /**
  * Computes a deployment's next steps. Networks come first. Then each service is written when its dependencies allow it, and watched until it is ready. Last,
@@ -56,37 +56,38 @@ export function nextSteps(
   // A service was removed, for example by `docker stack rm`. A rollback would create again what the user has removed.
   if (removed !== undefined) {
     const failure = { service: removed.name, message: "it was removed during the deployment" };
-    return now([{ type: "end", failure, isFinal: true }]);
+    return immediately([{ type: "end", failure, isFinal: true }]);
   }
   const failed = entries.find(({ name, failure }) => failure && !rollout.isOptional(name));
   if (failed !== undefined && !rollout.isRollback)
-    return now([{ type: "end", failure: failed.failure }]);
+    return immediately([{ type: "end", failure: failed.failure }]);
   // End this rollback now, so that the next one tries the service's other image. Waiting for its dependents to fail too would prolong the outage.
   const recoverable = entries.find(({ name, failure }) => failure && hasOtherImage(name));
-  if (recoverable !== undefined) return now([{ type: "end", failure: recoverable.failure }]);
+  if (recoverable !== undefined)
+    return immediately([{ type: "end", failure: recoverable.failure }]);
   const networks = content.networks
     .filter(({ name }) => !view.byName("network", name))
     .map((spec): DeploymentStep => ({ type: "create-network", spec }));
   // A rollback creates each network with its first service, so that a refused one delays no other.
-  if (networks.length > 0 && !rollout.isRollback) return now(networks);
+  if (networks.length > 0 && !rollout.isRollback) return immediately(networks);
   const open = entries.filter(({ state }) => state === "waiting" || state === "updating");
   if (open.length > 0) {
     const handover = new Handover(rollout);
     const all = open.map((entry) =>
       entry.state === "updating"
-        ? watch(rollout, times, entry, hasOtherImage)
+        ? stepsOfUpdating(rollout, times, entry, hasOtherImage)
         : stepsOfWaiting(rollout, times, entry, handover),
     );
     const steps = all.flatMap((each) => each.steps);
     // The other steps may be about a service that these remove.
     const removals = steps.filter(({ type }) => type === "remove");
-    if (removals.length > 0) return now(removals);
+    if (removals.length > 0) return immediately(removals);
     return { steps, wakeAtMs: Math.min(...all.map(({ wakeAtMs }) => wakeAtMs)) };
   }
   const surplus = surplusServices(rollout);
   if (surplus.length > 0) return remove(surplus);
-  if (networks.length > 0 && failed === undefined) return now(networks);
-  return now([{ type: "end", failure: failed?.failure }]);
+  if (networks.length > 0 && failed === undefined) return immediately(networks);
+  return immediately([{ type: "end", failure: failed?.failure }]);
 }
 
 function stepsOfWaiting(
@@ -107,10 +108,10 @@ function stepsOfWaiting(
   const member = awaitedMember(rollout, wanted);
   if (member !== undefined && member.steadyAtMs > times.nowMs)
     return waitForMember(rollout, times, name, member);
-  const inTheWay = handover.servicesToRemove(wanted.spec);
-  if (inTheWay.length > 0) return remove(inTheWay);
+  const conflicting = handover.servicesToRemove(wanted.spec);
+  if (conflicting.length > 0) return remove(conflicting);
   const writeAtMs = handover.hasOldTasks(wanted.spec) ? Infinity : retryAtMs;
-  if (writeAtMs <= times.nowMs) return now([{ type: "write", wanted }]);
+  if (writeAtMs <= times.nowMs) return immediately([{ type: "write", wanted }]);
   if (obstacle === undefined)
     return record(name, { obstacle: "the tasks that it replaces still run" });
   const lateAtMs = Math.max(sinceMs + times.timeoutMs, times.graceUntilMs);
@@ -123,7 +124,7 @@ function waitForMember(
   { progress }: Rollout,
   { nowMs, timeoutMs, graceUntilMs }: DeploymentTimes,
   name: string,
-  member: Member,
+  member: ClusterMember,
 ): NextSteps {
   const entries = [...progress.values()];
   // A service that is being updated has its own deadline.
@@ -135,7 +136,7 @@ function waitForMember(
   return record(name, { state: "failed", failure: { service: name, message } });
 }
 
-function watch(
+function stepsOfUpdating(
   rollout: Rollout,
   times: DeploymentTimes,
   progress: ServiceProgress,
@@ -146,7 +147,7 @@ function watch(
   const service = view.byName("service", name);
   const summary = rollout.taskSummary(name);
   if (service === undefined || summary === undefined) return WAIT;
-  if (isSpared(rollout, name)) return record(name, { state: "ready" });
+  if (toleratesLostReplicas(rollout, name)) return record(name, { state: "ready" });
   const { ms: failureGraceMs } = failureGracePeriodOf(rollout, name, times.timeoutMs);
   // After a first start, and after most rollbacks, there is nothing to return to.
   const isUpdate = rollout.isRollback ? hasOtherImage(name) : !rollout.isFirstStart(name);
@@ -160,8 +161,8 @@ function watch(
     isUpdate,
   });
   if (verdict.type === "ready") return record(name, { state: "ready" });
-  if (verdict.type === "resume") return now([{ type: "resume", service }]);
-  if (verdict.type === "replace") return now([{ ...verdict, name }]);
+  if (verdict.type === "resume") return immediately([{ type: "resume", service }]);
+  if (verdict.type === "replace") return immediately([{ ...verdict, name }]);
   if (verdict.type === "failed") {
     const { message, taskId } = verdict;
     return record(name, { state: "failed", failure: { service: name, message, taskId } });
@@ -176,13 +177,13 @@ function watch(
 }
 
 function record(name: string, change: Partial<ServiceProgress>): NextSteps {
-  return now([{ type: "record", name, change }]);
+  return immediately([{ type: "record", name, change }]);
 }
 
 function remove(services: readonly Service[]): NextSteps {
-  return now(services.map((service) => ({ type: "remove", service })));
+  return immediately(services.map((service) => ({ type: "remove", service })));
 }
 
-function now(steps: readonly DeploymentStep[]): NextSteps {
+function immediately(steps: readonly DeploymentStep[]): NextSteps {
   return { steps, wakeAtMs: Infinity };
 }

@@ -35,7 +35,7 @@ export function servicesInOrder(spec: StackSpec): StackService[] {
     if (path.has(name))
       throw invalid(`services depend on each other: ${[...path, name].join(" → ")}`);
     path.add(name);
-    for (const dependency of service.dependsOn) visit(awaited(byName, name, dependency));
+    for (const dependency of service.dependsOn) visit(requireDependency(byName, name, dependency));
     path.delete(name);
     ordered.add(service);
   };
@@ -53,7 +53,7 @@ function checkNames(kind: string, objects: readonly Annotations[], countMax: num
   }
 }
 
-function awaited(
+function requireDependency(
   services: ReadonlyMap<string, StackService>,
   name: string,
   { service, condition }: StackDependency,

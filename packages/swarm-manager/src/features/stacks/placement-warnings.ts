@@ -1,5 +1,5 @@
 import type { RevisionSpec, View } from "@waggle/swarm-state";
-import { missingMembers, sharedNodes } from "../../explain/clusters.ts";
+import { explainMissingMembers, explainSharedNodes } from "../../explain/clusters.ts";
 import { clustersIn, possibleSeriesOf } from "../../planner/clusters/lookup.ts";
 import { clusterMembers, hasHealthCheck, steadyAfterMs } from "../../planner/clusters/members.ts";
 import {
@@ -29,8 +29,8 @@ export function clusterWarnings(
       services.includes(service),
     );
     const texts = [
-      ...(isReplaced ? missingMembers(present) : []),
-      ...sharedNodes(after, clusterMembers(after, spec)),
+      ...(isReplaced ? explainMissingMembers(present) : []),
+      ...explainSharedNodes(after, clusterMembers(after, spec)),
     ].map(({ text, advice }) => [text, ...advice].join(" "));
     if (isReplaced && !hasHealthCheck(spec))
       texts.push(

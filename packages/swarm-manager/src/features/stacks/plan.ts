@@ -13,10 +13,10 @@ import type { ForkWork } from "../../explain/fork.ts";
 import { FINDINGS_MAX } from "../../explain/limits.ts";
 import { explainUnschedulable, explainNoTask } from "../../explain/preview-change.ts";
 import { Simulation } from "../../explain/simulation.ts";
-import { wouldLeaveData } from "../../explain/volumes.ts";
+import { explainDataLeftBehind } from "../../explain/volumes.ts";
 import { clustersIn } from "../../planner/clusters/lookup.ts";
 import { isLive, wasAssigned } from "../../planner/task-predicates.ts";
-import { formerUsersOf } from "../../planner/volumes/filters.ts";
+import { formerConsumersOf } from "../../planner/volumes/filters.ts";
 import { pointNameOf } from "../../rules/deployment-points.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
 import { isBetweenRuns, isScheduledJob, startRun } from "../../rules/schedules/runs.ts";
@@ -39,7 +39,7 @@ import { socketWarnings } from "./engine-socket.ts";
 import { exposureWarnings } from "./exposure.ts";
 import { movedTagWarnings } from "./moved-tags.ts";
 import { clusterWarnings, idleNodeWarnings } from "./placement-warnings.ts";
-import { type Proposal, propose } from "./proposal.ts";
+import { type Proposal, buildProposal } from "./proposal.ts";
 import { plannedRollout, simulateDeployment } from "./dry-run.ts";
 import type { BeforeAndAfter } from "./successors.ts";
 import { awaitedDeployment } from "./deployment-order.ts";
@@ -51,7 +51,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   const { fork, time, pause } = work;
   const view = fork.view();
   const latest = findStack(view, request.name)?.deployment;
-  const proposal = await propose(work, request);
+  const proposal = await buildProposal(work, request);
   if (request.spec !== undefined)
     fork.update((tx) => assumeUploaded(tx, proposal.content, work.caller?.stacks));
   const waitsFor = awaitedDeployment(view, request, proposal.content)?.number;
@@ -77,7 +77,7 @@ export async function planStack(work: PlanWork, request: DeployRequest): Promise
   startTrialRuns(work, written);
   // Tasks that still stop with the data only delay the new ones.
   for (const { name } of dataLocationsOf(view, proposal.content))
-    for (const task of formerUsersOf(view, name)) simulation.include(task);
+    for (const task of formerConsumersOf(view, name)) simulation.include(task);
   await simulation.run();
   const views = { before: work.stored(), after: view };
   const section = await describeData(work, views, proposal.content, { ...located, newPaths });
@@ -222,7 +222,7 @@ async function warningsOf(
   const findings = [
     ...(await explainNoTask(context, service)),
     ...(await explainUnschedulable(context, pending)),
-    ...(await wouldLeaveData(context, started)),
+    ...(await explainDataLeftBehind(context, started)),
   ];
   return [
     ...findings.map(({ text, details }) => details.reduce(appendDetail, text)),

@@ -35,7 +35,7 @@ import {
 } from "../../rules/stack-members.ts";
 import type { DeployRequest, StackSpec } from "./api.ts";
 import { withReadPaths } from "./data/readers.ts";
-import { fileFinder, type StackFile } from "./files.ts";
+import { createFileFinder, type StackFile } from "./files.ts";
 import { STACK_SERVICES_MAX } from "./limits.ts";
 import { servicesInOrder, withStackLabel } from "./normalise.ts";
 
@@ -51,7 +51,7 @@ export interface Proposal {
 const jobsSchema = list(stackServiceSchema, STACK_SERVICES_MAX);
 
 /** Validates a request, and builds its revision. @throws ControlError `invalid-argument`, `not-found`, `failed-precondition`; the errors of the store. */
-export async function propose(context: ForkWork, request: DeployRequest): Promise<Proposal> {
+export async function buildProposal(context: ForkWork, request: DeployRequest): Promise<Proposal> {
   const { fork, newId, pause } = context;
   const { name, spec, rollbackTo } = request;
   requireStackAccess(context.caller, name);
@@ -101,7 +101,7 @@ async function fromSpec(context: ForkWork, stack: string, spec: StackSpec): Prom
   const files: StackFile[] = [];
   const names = { secret: new Map<string, string>(), config: new Map<string, string>() };
   for (const kind of FILE_KINDS) {
-    const find = fileFinder(view, { kind, stack, newId });
+    const find = createFileFinder(view, { kind, stack, newId });
     for (const given of spec[`${kind}s`]) {
       await pause();
       const file = withErrorContext(`${kind} ${given.name}`, () => find(given));
@@ -170,11 +170,11 @@ function rollbackTarget(
     );
   }
   const known = all.filter(({ number }) => number <= (version ?? Infinity));
-  const present = known.pop();
-  const restored = withData === true && present ? targetWithData(stack, present) : undefined;
+  const current = known.pop();
+  const restored = withData === true && current ? targetWithData(stack, current) : undefined;
   if (restored !== undefined) return restored;
   const isLeft = (other: Deployment): boolean =>
-    present?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, present));
+    current?.state === "deployed" && deepEqual(contentOf(view, other), contentOf(view, current));
   const found = known.findLast((other) => other.state === "deployed" && !isLeft(other));
   if (found !== undefined) return found;
   throw precondition(`stack ${name} has no earlier good revision to return to`);

@@ -1,7 +1,7 @@
 import { STACK_LABEL, type SwarmObject, type Transaction, type View } from "@waggle/swarm-state";
 import type { LeaderContext, LeaderReconciler } from "../../loop/reconcilers.ts";
 import { FILE_KINDS, FILE_LABEL, findStack } from "../../rules/stack-members.ts";
-import { advance } from "./advance.ts";
+import { advanceDeployment } from "./advance.ts";
 import { NEW_LEADER_GRACE_MS, RECONCILE_IDLE_FACTOR, RECONCILE_SPACING_MS } from "./limits.ts";
 import { continueRemoval, collectStackGarbage } from "./remove.ts";
 
@@ -14,7 +14,7 @@ export function createStackReconciler({
   const leadsSinceMs = clock.now();
   /** The stacks that are being deployed or removed. Only they react to changes of tasks, nodes and volumes. */
   const changing = new Set<string>();
-  let restMs = 0;
+  let idleMs = 0;
 
   const stacksOf = (object: SwarmObject, view: View): Iterable<string> => {
     if (object.kind === "stack") return [object.name];
@@ -42,7 +42,7 @@ export function createStackReconciler({
     // Only a deployment that an earlier leader began has lost time.
     const isInherited = stack.deployment.createdAtMs < leadsSinceMs;
     const graceUntilMs = isInherited ? leadsSinceMs + NEW_LEADER_GRACE_MS : 0;
-    return advance(tx, stack, { newId, graceUntilMs });
+    return advanceDeployment(tx, stack, { newId, graceUntilMs });
   };
 
   return {
@@ -55,11 +55,11 @@ export function createStackReconciler({
         ...FILE_KINDS.flatMap((kind) => [...view.listBy(kind, "label", FILE_LABEL)]),
       ].flatMap((object) => [...stacksOf(object, view)]),
     keysOf: ({ object }, view) => stacksOf(object, view),
-    spacingMs: () => Math.min(Math.max(restMs, RECONCILE_SPACING_MS.min), RECONCILE_SPACING_MS.max),
+    spacingMs: () => Math.min(Math.max(idleMs, RECONCILE_SPACING_MS.min), RECONCILE_SPACING_MS.max),
     reconcile(name) {
       const startMs = clock.now();
       const written = store.update((tx) => write(tx, name));
-      restMs = (clock.now() - startMs) * RECONCILE_IDLE_FACTOR;
+      idleMs = (clock.now() - startMs) * RECONCILE_IDLE_FACTOR;
       return written;
     },
   };

@@ -9,11 +9,11 @@ import type {
 } from "@waggle/swarm-state";
 import { orTimeout, understoodVersion, withResolvers } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
-import { refuseRemoval } from "../../control/methods/network.ts";
+import { requireNetworkUnused } from "../../control/methods/network.ts";
 import { ControlError, isControlError, precondition } from "../../errors.ts";
 import { CHANGES_PER_TRANSACTION_MAX } from "../../loop/limits.ts";
 import { deleteStack } from "./deployments.ts";
-import { isManaged, managed } from "./files.ts";
+import { isManaged, withManagedLabel } from "./files.ts";
 import {
   FAILED_TASK_KEPT_MS,
   REMOVAL_WAIT_MS,
@@ -131,7 +131,7 @@ function deleteSome(tx: Transaction, stack: string): boolean {
 export function isInUse(view: View, object: Network | Secret | Config): boolean {
   if (object.kind !== "network") return view.countBy("service", object.kind, object.id) > 0;
   try {
-    refuseRemoval(view, object);
+    requireNetworkUnused(view, object);
     return false;
   } catch (error) {
     if (isControlError(error)) return true;
@@ -180,7 +180,7 @@ export function collectStackGarbage(tx: Transaction, name: string): number {
       const isKept = kept.has(file.spec.name);
       if (isKept && !isManaged(file.spec)) {
         // A single secret or config can nearly fill a transaction.
-        tx.update({ ...file, spec: managed(file.spec) });
+        tx.update({ ...file, spec: withManagedLabel(file.spec) });
         return tx.nowMs;
       }
       if (!isKept && isManaged(file.spec) && !isInUse(tx, file)) unused.push(file);

@@ -1,7 +1,7 @@
 import type { RevisionSpec, StackService, View } from "@waggle/swarm-state";
 import { isJob } from "../../control/methods/service.ts";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { differences } from "./spec-diff.ts";
+import { describeSpecChanges } from "./spec-diff.ts";
 import type { StackChange } from "./api.ts";
 
 /** How a service differs between two revisions of a stack. */
@@ -23,7 +23,10 @@ export function revisionChanges(
     left.delete(service.spec.name);
     if (old === undefined) changes.push(change(service, "create"));
     else if (!deepEqual(old, service))
-      changes.push({ ...change(service, "update"), details: differences(view, old, service) });
+      changes.push({
+        ...change(service, "update"),
+        details: describeSpecChanges(view, old, service),
+      });
   }
   return [...changes, ...Array.from(left.values(), (service) => change(service, "remove"))];
 }

@@ -7,7 +7,7 @@ import type {
   View,
 } from "@waggle/swarm-state";
 import { getOrInsert } from "../../internal/maps.ts";
-import { clusterMembers, isMissing, type Member } from "../../planner/clusters/members.ts";
+import { clusterMembers, isMissing, type ClusterMember } from "../../planner/clusters/members.ts";
 import { clusterOfService } from "../../planner/clusters/lookup.ts";
 import type { ServiceCluster } from "../../planner/clusters/recognise.ts";
 import { contentOf, lastGoodOf } from "../../rules/stack-members.ts";
@@ -31,7 +31,7 @@ export class Rollout {
   /** What a rollback would restore. */
   readonly #good: RevisionSpec | undefined;
   readonly #summaries = new Map<string, TaskSummary | undefined>();
-  readonly #members = new Map<ServiceCluster, readonly Member[]>();
+  readonly #members = new Map<ServiceCluster, readonly ClusterMember[]>();
 
   constructor(
     view: View,
@@ -72,7 +72,7 @@ export class Rollout {
   }
 
   /** The members of the service's cluster, cached from the first call. Empty if it is in none. */
-  clusterMembers(name: string): readonly Member[] {
+  clusterMembers(name: string): readonly ClusterMember[] {
     const spec = this.services.get(name)?.spec;
     const cluster = spec && clusterOfService(this.view, spec);
     return cluster

@@ -3,8 +3,8 @@ import type { Service, ServiceProgress, Task, TaskSpec, View } from "@waggle/swa
 import { startsUnhealthy } from "@waggle/swarm-state/internal";
 import { meetsConstraints } from "../../planner/placement.ts";
 import { phaseOf } from "../../planner/updater/update-progress.ts";
-import { formerUsersOf } from "../../planner/volumes/filters.ts";
-import { pinnedVolumesOf, usersOf } from "../../planner/volumes/pins.ts";
+import { formerConsumersOf } from "../../planner/volumes/filters.ts";
+import { pinnedVolumesOf, consumersOf } from "../../planner/volumes/pins.ts";
 import { isPinUnconfirmed } from "../../rules/newer-copies.ts";
 import { LOST_TASK_WAIT_MS } from "../../rules/limits.ts";
 import { durationText, errorText, namedNode, namedTask } from "../../rules/format.ts";
@@ -51,7 +51,7 @@ export type ServiceHealth =
 export function assessService(watched: WatchedService): ServiceHealth {
   const { service, summary, nowMs } = watched;
   const { monitorMs } = service.spec.update ?? DEFAULT_UPDATE_CONFIG;
-  const failing = failingOf(watched, monitorMs);
+  const failing = failureStreakOf(watched, monitorMs);
   const certain = certainFailure(watched, failing);
   if (certain !== undefined) return certain;
   const [lost] = summary.lost;
@@ -72,16 +72,16 @@ export function assessService(watched: WatchedService): ServiceHealth {
   return { type: "open", failingSinceMs: failing?.sinceMs, untilMs };
 }
 
-interface Failing {
+interface FailureStreak {
   readonly sinceMs: number;
   readonly last: Task | undefined;
 }
 
 /** The current streak of failures: those since the last start of a new task that stayed up for `monitorMs`. */
-function failingOf(
+function failureStreakOf(
   { summary, progress, nowMs }: WatchedService,
   monitorMs: number,
-): Failing | undefined {
+): FailureStreak | undefined {
   const stable = summary.running.filter((task) => startOf(task) + monitorMs <= nowMs);
   const fromMs = Math.max(progress.sinceMs, latest(stable, startOf));
   const failures = summary.failures.filter(({ status }) => status.appliedAtMs >= fromMs);
@@ -92,7 +92,7 @@ function failingOf(
 
 function certainFailure(
   watched: WatchedService,
-  failing: Failing | undefined,
+  failing: FailureStreak | undefined,
 ): ServiceHealth | undefined {
   const { view, service, summary, progress, failureGraceMs } = watched;
   const { updateStatus: status, previousSpec } = service;
@@ -193,7 +193,7 @@ function mayBecomeSchedulable(view: View, task: Task): boolean {
     if (
       volume.move !== undefined ||
       isPinUnconfirmed(volume) ||
-      formerUsersOf(view, volume.name).length > 0
+      formerConsumersOf(view, volume.name).length > 0
     )
       return true;
   return hasNodeAway(view, task.spec);
@@ -202,7 +202,7 @@ function mayBecomeSchedulable(view: View, task: Task): boolean {
 /** When a move may have ended, an earlier user of a volume stopped, or a node returned. */
 function lastChanceAtMs(view: View, task: Task | undefined): number {
   const volumes = task === undefined ? [] : pinnedVolumesOf(view, task);
-  const users = volumes.flatMap(({ name }) => usersOf(view, name)).filter(hasEnded);
+  const users = volumes.flatMap(({ name }) => consumersOf(view, name)).filter(hasEnded);
   // Every standby copy changes a volume's `updatedAtMs`, so use the time of the pin instead.
   const pins = volumes.map((each) => (each.standby ? { updatedAtMs: each.sinceMs } : each));
   return [...pins, ...users, ...view.list("node")].reduce(

@@ -25,9 +25,9 @@ import { filesOf, valueChanges } from "./value-changes.ts";
 const BUILD_INPUTS = "label waggle-build-inputs";
 
 /** How each part of a service changes. Variables, commands and labels can hold secrets, so their values are left out. */
-export function differences(view: View, old: StackService, next: StackService): string[] {
-  const [a, b] = [shownOf(old), shownOf(next)];
-  const [left, right] = [namedOf(old), namedOf(next)];
+export function describeSpecChanges(view: View, old: StackService, next: StackService): string[] {
+  const [a, b] = [modeFieldsOf(old), modeFieldsOf(next)];
+  const [left, right] = [specPartsOf(old), specPartsOf(next)];
   const images = imageDifferences(old, next);
   // This label changes together with the name of the image.
   if (images.some((text) => text.startsWith("image ")))
@@ -117,7 +117,7 @@ function routeDifferences(old: StackService, next: StackService): string[] {
   });
 }
 
-function shownOf({ spec }: StackService): Readonly<Record<string, string>> {
+function modeFieldsOf({ spec }: StackService): Readonly<Record<string, string>> {
   return { mode: spec.mode.type, replicas: replicasText(spec.mode) };
 }
 
@@ -154,7 +154,7 @@ function portText(port: PortConfig & { readonly count?: number }): string {
 }
 
 /** The other parts of the spec, by the words that name them. */
-function namedOf({ spec, networks, dependsOn }: StackService): Map<string, SpecPart> {
+function specPartsOf({ spec, networks, dependsOn }: StackService): Map<string, SpecPart> {
   const { labels, task, mode, endpoint, ...settings } = spec;
   const { container, forceUpdate: _count, ...taskSettings } = task;
   const {

@@ -10,7 +10,7 @@ import { isJob, runsImmediately } from "../../control/methods/service.ts";
 import { deploymentsOf, lastGoodOf, membersOf } from "../../rules/stack-members.ts";
 import { durationText, errorText } from "../../rules/format.ts";
 import type { StackServiceStatus, StackView } from "./api.ts";
-import { awaitedMember, isSpared, waitText } from "./cluster-rollout.ts";
+import { awaitedMember, toleratesLostReplicas, waitText } from "./cluster-rollout.ts";
 import { dataWaitText } from "./data-steps.ts";
 import { awaitedJobs } from "./earlier-jobs.ts";
 import { failureGracePeriodOf } from "./failure-grace-period.ts";
@@ -121,7 +121,7 @@ function statusOf(
   const summary = rollout.taskSummary(name);
   if (service === undefined || summary === undefined) return status("failed", "was removed");
   const text = progressText(service, summary);
-  if (isSpared(rollout, name))
+  if (toleratesLostReplicas(rollout, name))
     return status("updating", `${text}. Its cluster continues without it`);
   if (isDeploying)
     return {

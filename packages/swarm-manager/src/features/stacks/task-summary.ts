@@ -123,10 +123,12 @@ export function hasReached(
 
 /** Whether the task's container has started. A task is `starting` before the Engine has started its container. After that, its agent reports what it waits for. */
 function hasStarted({ service, spec, status }: Task): boolean {
-  return !followsCompose(service) || spec.container.image === PROCESS_IMAGE || hasNews(status);
+  return (
+    !followsCompose(service) || spec.container.image === PROCESS_IMAGE || hasProgressMessage(status)
+  );
 }
 
-function hasNews({ message }: Task["status"]): boolean {
+function hasProgressMessage({ message }: Task["status"]): boolean {
   return !["", "starting"].includes(message);
 }
 
@@ -148,6 +150,6 @@ export function progressText({ jobStatus, schedule }: Service, summary: TaskSumm
   const news =
     summary.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-disk") ??
     summary.waiting.find(({ status }) => taskReasonOf(status) === "waits-for-writer") ??
-    summary.starting.find(({ status }) => hasNews(status));
+    summary.starting.find(({ status }) => hasProgressMessage(status));
   return news === undefined ? text : `${text}: ${news.status.message}`;
 }

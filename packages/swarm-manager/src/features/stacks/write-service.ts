@@ -37,14 +37,14 @@ export interface WriteContext {
  * @throws the errors of `createService` and `updateService`.
  */
 export function writeService(
-  writing: WriteContext,
+  context: WriteContext,
   wanted: StackService,
 ): { readonly serviceId: string; readonly hasNewTasks: boolean } {
-  const { tx, rollout, newId } = writing;
+  const { tx, rollout, newId } = context;
   const live = tx.byName("service", wanted.spec.name);
   if (live !== undefined) requireMember(rollout.name, "service", live.spec);
   const spec = specFor(rollout, wanted, live);
-  takePorts(writing, spec);
+  takePorts(context, spec);
   if (live === undefined) {
     const serviceId = newId();
     writeNewService(tx, { id: serviceId, spec, newId, stack: rollout.name });
@@ -53,7 +53,7 @@ export function writeService(
   // The service's settings for rollbacks apply only to its previous spec.
   const rollback =
     rollout.isRollback && spec.rollback !== undefined && deepEqual(spec, live.previousSpec);
-  if (!deepEqual(spec, live.spec)) update(writing, live, { spec, rollback });
+  if (!deepEqual(spec, live.spec)) updateStackService(context, live, { spec, rollback });
   const { specVersion, jobStatus } = requireObject(tx, "service", live.id);
   if (live.schedule !== undefined) dropOutdatedTasks(tx, live.id, specVersion);
   const hasNewTasks =
@@ -73,7 +73,7 @@ function dropOutdatedTasks(tx: Transaction, serviceId: string, specVersion: numb
 }
 
 /** Updates a service. An update without a change resumes a paused one. */
-export function update(
+export function updateStackService(
   { tx, rollout, newId }: WriteContext,
   { id }: Service,
   change: { readonly spec: ServiceSpec; readonly rollback?: boolean },
@@ -98,7 +98,7 @@ export function requireMember(
 
 /** The spec as it would be stored. `forceUpdate` is not compared: it only counts the restarts without a change. */
 function specFor(rollout: Rollout, wanted: StackService, live: Service | undefined): ServiceSpec {
-  const spec = validSpec(resolve(rollout.view, wanted));
+  const spec = validSpec(resolveReferences(rollout.view, wanted));
   if (live === undefined) return spec;
   const counting = (forceUpdate: number): ServiceSpec =>
     withValidTemplates({ ...spec, task: { ...spec.task, forceUpdate } }, live.spec);
@@ -141,7 +141,7 @@ export function replacesTask(rollout: Rollout, wanted: StackService, task: Task)
 }
 
 /** Puts the ids of networks, secrets and configs into the spec. @throws ControlError `not-found` */
-export function resolve(
+export function resolveReferences(
   view: View,
   { spec, networks, secrets, configs }: StackService,
 ): ServiceSpec {
@@ -160,8 +160,8 @@ export function resolve(
 }
 
 /** Takes published ports over from other services of the stack, as when a service is renamed. The previous owner is updated or removed later anyway. */
-function takePorts(writing: WriteContext, spec: ServiceSpec): void {
-  const { tx, rollout } = writing;
+function takePorts(context: WriteContext, spec: ServiceSpec): void {
+  const { tx, rollout } = context;
   for (const port of spec.endpoint?.ports ?? []) {
     const key = portKey(port);
     for (const holder of [...tx.listBy("service", "port", key)]) {
@@ -170,7 +170,9 @@ function takePorts(writing: WriteContext, spec: ServiceSpec): void {
       const keepsIt = next.some((other) => portKey(other) === key);
       if (labels[STACK_LABEL] !== rollout.name || keepsIt || endpoint === undefined) continue;
       const ports = endpoint.ports.filter((other) => portKey(other) !== key);
-      update(writing, holder, { spec: { ...holder.spec, endpoint: { ...endpoint, ports } } });
+      updateStackService(context, holder, {
+        spec: { ...holder.spec, endpoint: { ...endpoint, ports } },
+      });
     }
   }
 }

@@ -117,7 +117,7 @@ function create(tx: Transaction, request: Request<"createUser">, context: Contro
   }
   if (tx.count("user") >= USERS_MAX)
     throw precondition(`a swarm has at most ${USERS_MAX} users. Nothing changed.`);
-  provideAuthority(tx, context);
+  ensureUserAuthority(tx, context);
   tx.create({
     kind: "user",
     id: context.newId(),
@@ -129,7 +129,7 @@ function create(tx: Transaction, request: Request<"createUser">, context: Contro
 }
 
 function invite(tx: Transaction, request: Request<"inviteUser">, context: ControlContext): void {
-  provideAuthority(tx, context);
+  ensureUserAuthority(tx, context);
   const user = requireUser(tx, request.name);
   const keys = request.revokesKeys ? [] : user.keys;
   if (keys.length >= USER_KEYS_MAX) {
@@ -151,7 +151,7 @@ function accept(tx: Transaction, { secretHash, keyHash }: Request<"acceptInvitat
 }
 
 /** Creates the CA for user access if it is missing. There is none before the first user, and after the rotation of a compromised root. Creating it revokes all existing user keys and invitations. */
-function provideAuthority(tx: Transaction, { crypto }: ControlContext): void {
+function ensureUserAuthority(tx: Transaction, { crypto }: ControlContext): void {
   const cluster = requireCertificates(tx, "Inviting a user");
   if (cluster.keys.userAuthority !== undefined) return;
   if (crypto === undefined)

@@ -3,17 +3,17 @@ import type { Transaction, View, Volume, VolumeStore } from "@waggle/swarm-state
 import { POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
 import { isAvailable } from "../../planner/task-predicates.ts";
-import { groupOf } from "../../planner/volumes/consumers.ts";
+import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
 import { usableCopyOf } from "../../rules/standby.ts";
-import { isNodeLost, placeOf } from "../../rules/volume-advice.ts";
+import { isNodeLost, nodeStateText } from "../../rules/volume-advice.ts";
 import { exactTimeText } from "../../rules/exact-time.ts";
-import { quoted } from "../../rules/format.ts";
+import { shellQuote } from "../../rules/format.ts";
 import type { HistoryEntry, VolumeFailoverRequest, VolumeHistory } from "./api.ts";
-import { requireFewMoves, requireResting } from "./begin-move.ts";
+import { requireMoveCapacity, requireNotMoving } from "./begin-move.ts";
 import { cancelCompanions } from "./moving.ts";
 import { storableOrigin } from "./origins.ts";
-import { notPinned, validateTarget } from "./validate.ts";
+import { notPinnedError, validateTarget } from "./validate.ts";
 import { writeMove } from "./writes.ts";
 
 /** The copy that a failover uses, and the volumes in it. */
@@ -36,27 +36,27 @@ export function beginFailover(
     move?.source?.nodeId === nodeId && isNodeLost(tx, nodeId);
   // A move cannot end without its source.
   if (named !== undefined && hasLostSource(named)) cancelCompanions(tx, named);
-  else requireResting(tx, named);
+  else requireNotMoving(tx, named);
   const { nodeId, storeId, atMs, names, isRecorded, hasPoints } = chooseCopy(tx, request, history);
   const node = requireObject(tx, "node", nodeId);
   if (!isAvailable(node))
     throw precondition(
-      `the standby copy of volume ${request.name} is on ${placeOf(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
+      `the standby copy of volume ${request.name} is on ${nodeStateText(tx, nodeId)}. Nothing changed. That node must be ready and active.`,
     );
-  requireFewMoves(tx);
+  requireMoveCapacity(tx);
   const point = history.entries.find((each) => each.storeId === storeId && each.isWholeCopy);
   const groupId = newId();
-  const group = named === undefined ? [] : groupOf(tx, named).map(({ name }) => name);
+  const group = named === undefined ? [] : consistencyGroupOf(tx, named).map(({ name }) => name);
   for (const name of new Set([...group, ...names])) {
     const volume = volumeNamed(tx, name);
     const isCopied = names.includes(name);
     // Skip a volume that is on the target node already. The exception is an untracked copy, which may replace the empty volume that a deployment created there.
     if (volume?.nodeId === nodeId && (isRecorded || !isCopied)) continue;
-    if (volume !== undefined && !hasLostSource(volume)) requireResting(tx, volume);
+    if (volume !== undefined && !hasLostSource(volume)) requireNotMoving(tx, volume);
     if (volume?.isCreated === true && !isCopied)
       throw precondition(
         `a service that mounts volume ${request.name} also has ${name}, which is not in the standby copy. Nothing changed.` +
-          ` Take it out of the service, or give up its data: \`swarm-node volume release ${quoted(name)}\`.`,
+          ` Take it out of the service, or give up its data: \`swarm-node volume release ${shellQuote(name)}\`.`,
       );
     validateTarget(tx, name, node);
     writeMove(tx, name, {
@@ -97,7 +97,7 @@ function chooseCopy(
     const atMs = copies.find((each) => each.storeId === recorded.storeId)?.atMs ?? recorded.atMs;
     if (storeId === undefined && newest !== undefined && (newest.atMs ?? 0) > atMs)
       throw newerCopyExists(view, name, newest);
-    const copied = groupOf(view, volume).filter(
+    const copied = consistencyGroupOf(view, volume).filter(
       ({ standby }) => standby?.copy?.storeId === recorded.storeId,
     );
     return { ...recorded, atMs, names: copied.map((each) => each.name), isRecorded: true };
@@ -105,7 +105,7 @@ function chooseCopy(
   const chosen = storeId === undefined ? newest : copies.find((each) => each.storeId === storeId);
   const mayMissNewer = storeId === undefined && isIncomplete === true;
   if (chosen?.storeId === undefined || mayMissNewer || understoodVersion(view) < POINTS_SINCE) {
-    if (volume === undefined && warnings.length === 0) throw notPinned(name);
+    if (volume === undefined && warnings.length === 0) throw notPinnedError(name);
     const cause =
       chosen !== undefined && mayMissNewer
         ? "a copy that may not be the newest"
@@ -131,7 +131,7 @@ function chooseCopy(
 
 function newerCopyExists(view: View, name: string, { id, nodeId, atMs = 0 }: HistoryEntry): Error {
   return precondition(
-    `${placeOf(view, nodeId)} has a newer copy of volume ${name} than its standby, from ${exactTimeText(atMs)}. Nothing changed.` +
+    `${nodeStateText(view, nodeId)} has a newer copy of volume ${name} than its standby, from ${exactTimeText(atMs)}. Nothing changed.` +
       ` Choose one in \`swarm-node volume history ${name}\`, such as with \`swarm-node volume restore ${name} ${id}\`.`,
   );
 }

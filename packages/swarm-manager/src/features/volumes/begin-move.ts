@@ -13,7 +13,7 @@ import { invalid, precondition } from "../../errors.ts";
 import { byAge } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf } from "../../planner/volumes/copies.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import { companionsOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
 import { isNodeLost, hostPathAdvice } from "../../rules/volume-advice.ts";
@@ -21,7 +21,7 @@ import { namedNode } from "../../rules/format.ts";
 import type { VolumeMoveRequest } from "./api.ts";
 import { MOVES_MAX } from "./limits.ts";
 import { cancelCompanions } from "./moving.ts";
-import { notPinned, validateSource, validateTarget } from "./validate.ts";
+import { notPinnedError, validateSource, validateTarget } from "./validate.ts";
 import { isInPlace, writeMove } from "./writes.ts";
 
 /** Stores the move of a volume, and of those that must come with it. @throws ControlError */
@@ -32,12 +32,12 @@ export function beginMove(tx: Transaction, request: VolumeMoveRequest, newId: ()
   const copiesFromNode = uploadId === undefined && !withoutCopy;
   if (copiesFromNode) pinWhereFound(tx, name);
   const stored = volumeNamed(tx, name);
-  if (stored !== undefined && asksToStay(tx, stored, request)) {
+  if (stored !== undefined && isCancelRequest(tx, stored, request)) {
     cancelMove(tx, stored);
     return;
   }
-  requireResting(tx, stored);
-  requireFewMoves(tx);
+  requireNotMoving(tx, stored);
+  requireMoveCapacity(tx);
   const source = sourceOf(tx, stored, request);
   validateTarget(tx, name, target);
 
@@ -81,12 +81,12 @@ function validateRequest({ name, uploadId, replace, withoutCopy }: VolumeMoveReq
 }
 
 /** Whether the request only cancels the current move, because it names the node that has the volume. */
-function asksToStay(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
+function isCancelRequest(view: View, volume: Volume, request: VolumeMoveRequest): boolean {
   if (volume.nodeId !== request.nodeId) return false;
   // An in-place restore overwrites nothing during its pre-copy phase (`isEarly`), so it can still be cancelled then.
   const isOverwriting = isInPlace(volume) && volume.move?.isEarly !== true;
   const concernsImport = request.uploadId !== undefined || isOverwriting;
-  const acceptsDoubtfulData = request.withoutCopy === true && mayBeInDoubt(view, volume);
+  const acceptsDoubtfulData = request.withoutCopy === true && hasSuspectData(view, volume);
   return !concernsImport && !acceptsDoubtfulData;
 }
 
@@ -105,7 +105,7 @@ function sourceOf(
 ): VolumeMove["source"] {
   if (uploadId !== undefined) return { nodeId, name: stagingVolumeName(uploadId) };
   if (withoutCopy === true) return undefined;
-  if (stored === undefined || stored.nodeId === "") throw notPinned(name);
+  if (stored === undefined || stored.nodeId === "") throw notPinnedError(name);
   validateSource(view, stored);
   return { nodeId: stored.nodeId, name };
 }
@@ -117,7 +117,7 @@ function validateCompanion(view: View, companion: Volume, named: string, target:
     throw precondition(
       `a service that mounts volume ${named} also has data in a path of its node, which Waggle does not copy: ${name}. Nothing changed. ${hostPathAdvice(name)}`,
     );
-  requireResting(view, companion);
+  requireNotMoving(view, companion);
   validateSource(view, companion);
   validateTarget(view, name, target);
 }
@@ -139,11 +139,11 @@ function pinWhereFound(tx: Transaction, name: string): void {
 }
 
 /** Whether the volume's data may be incomplete or outdated. To accept the data, a user moves the volume with `--no-copy` to the node that already has it, which creates a new pin. */
-function mayBeInDoubt(view: View, volume: Volume): boolean {
+function hasSuspectData(view: View, volume: Volume): boolean {
   if (volume.move !== undefined) return false;
   if (volume.partialImportId !== undefined) return true;
-  const [last] = usersOf(view, volume.name).filter(hasEnded).toSorted(byAge).slice(-1);
-  const runs = usersOf(view, volume.name).some(({ status }) => status.state === "running");
+  const [last] = consumersOf(view, volume.name).filter(hasEnded).toSorted(byAge).slice(-1);
+  const runs = consumersOf(view, volume.name).some(({ status }) => status.state === "running");
   return !runs && last?.status.state === "rejected";
 }
 
@@ -159,7 +159,7 @@ function companionsFor(view: View, request: VolumeMoveRequest): Volume[] {
   return uploadId === undefined ? companions : companions.filter(canBeCopied);
 }
 
-export function requireResting(view: View, volume: Volume | undefined): void {
+export function requireNotMoving(view: View, volume: Volume | undefined): void {
   if (volume?.move === undefined) return;
   const { name: to } = namedNode(view, volume.move.toNodeId);
   throw precondition(
@@ -167,7 +167,7 @@ export function requireResting(view: View, volume: Volume | undefined): void {
   );
 }
 
-export function requireFewMoves(view: View): void {
+export function requireMoveCapacity(view: View): void {
   if (view.countBy("volume", "state", "moving") < MOVES_MAX) return;
   throw precondition(`${MOVES_MAX} volumes are moving already. Nothing changed. Try again later.`);
 }

@@ -74,8 +74,8 @@ async function removeTemporaryStore(
 ): Promise<void> {
   const isFirstOfMove = groupIdOf(move) === move.id && move.source?.name === name;
   if (move.restore === undefined && !isFirstOfMove) return;
-  const way = await chooseCopyMethod(target);
-  if (way.name === "changes") await way.copies.remove(move.id);
+  const method = await chooseCopyMethod(target);
+  if (method.name === "changes") await method.copies.remove(move.id);
 }
 
 /** Repeats the work until it succeeds, the node is removed, the leadership ends, or the time is up. */

@@ -21,7 +21,7 @@ import {
   COPY_SCAN_NODES_MAX,
   CONCURRENT_COPY_SCANS_MAX,
 } from "./limits.ts";
-import { measure } from "./measure.ts";
+import { measureData } from "./measure.ts";
 import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
 /** After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed. Tasks may start once every node has responded, and none has newer data. Otherwise the responses are stored for a user to choose from. A key is the name of a volume. */
@@ -31,17 +31,18 @@ export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
   const unconfirmedNames = new Set<string>();
 
   async function reconcile(name: string): Promise<number | undefined> {
-    const asked = volumeNamed(store.view(), name);
-    if (asked === undefined || !isPinUnconfirmed(asked)) {
+    const scanned = volumeNamed(store.view(), name);
+    if (scanned === undefined || !isPinUnconfirmed(scanned)) {
       unconfirmedNames.delete(name);
       return undefined;
     }
     unconfirmedNames.add(name);
-    const questions = nodesThatKeepVolumes(store.view()).map((node) => ({ node, place: name }));
-    const answers = await measure(context, questions);
+    const queries = nodesThatKeepVolumes(store.view()).map((node) => ({ node, place: name }));
+    const answers = await measureData(context, queries);
     await store.update((tx) => {
       const volume = volumeNamed(tx, name);
-      const isUnchanged = volume !== undefined && volume.partialImportId === asked.partialImportId;
+      const isUnchanged =
+        volume !== undefined && volume.partialImportId === scanned.partialImportId;
       if (isUnchanged && volume.move === undefined)
         record(tx, volume, summarizeCopyScan(tx, volume, answers));
     });
@@ -56,13 +57,13 @@ export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
     parallelMax: CONCURRENT_COPY_SCANS_MAX,
     describe: (name) => `ask the nodes for their copies of volume ${name}`,
     allKeys: (view) => [...view.list("volume")].filter(isPinUnconfirmed).map(({ name }) => name),
-    keysOf: (change) => (changesAnswers(change) ? [...unconfirmedNames] : []),
+    keysOf: (change) => (affectsCopyScan(change) ? [...unconfirmedNames] : []),
     reconcile,
   };
 }
 
 /** Whether a node has come, has gone, or reports other volumes. */
-function changesAnswers(change: Change): boolean {
+function affectsCopyScan(change: Change): boolean {
   const { object } = change;
   if (object.kind !== "node") return false;
   const before = change.type === "update" ? (change.previous as Node | undefined) : undefined;
@@ -74,7 +75,7 @@ function changesAnswers(change: Change): boolean {
 
 function record(tx: Transaction, volume: Volume, survey: CopySurvey): void {
   if (unconfirmedSince(volume) !== undefined && !mayHaveNewerCopy({ ...volume, survey })) {
-    if (isOnlyMark(volume)) tx.delete("volume", volume.id);
+    if (isRecoveryPlaceholder(volume)) tx.delete("volume", volume.id);
     else tx.update({ ...volume, partialImportId: undefined, survey: undefined });
     return;
   }
@@ -87,6 +88,6 @@ function record(tx: Transaction, volume: Volume, survey: CopySurvey): void {
 }
 
 /** Whether the recovery has created the object, for a volume that had no pin yet. */
-function isOnlyMark({ nodeId, sinceMs, standby }: Volume): boolean {
+function isRecoveryPlaceholder({ nodeId, sinceMs, standby }: Volume): boolean {
   return nodeId === "" && sinceMs === 0 && standby === undefined;
 }

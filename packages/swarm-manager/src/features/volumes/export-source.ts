@@ -15,7 +15,7 @@ export interface OtherCopy {
   };
 }
 
-interface Choice {
+interface CopySelection {
   readonly point?: string | undefined;
   readonly nodeId?: string | undefined;
   readonly orStandby: boolean;
@@ -25,12 +25,12 @@ interface Choice {
 export async function findOtherCopy(
   { control }: ExportContext,
   name: string,
-  { point, nodeId, orStandby }: Choice,
+  { point, nodeId, orStandby }: CopySelection,
 ): Promise<OtherCopy | undefined> {
-  const historyOf = async (): Promise<readonly HistoryEntry[]> =>
+  const loadHistory = async (): Promise<readonly HistoryEntry[]> =>
     (await control.getVolumeHistory(name)).entries;
   if (point !== undefined) {
-    const entry = (await historyOf()).find(({ id }) => id === point);
+    const entry = (await loadHistory()).find(({ id }) => id === point);
     if (entry !== undefined) return copyOf(entry, { isAskedFor: true });
     throw new ExportError("not-found", `volume ${name} has no point ${point}`);
   }
@@ -59,7 +59,7 @@ export async function findOtherCopy(
   if (
     recorded !== undefined &&
     isWanted(recorded) &&
-    (await mustUnpack(view, isAskedFor, historyOf))
+    (await mustUnpack(view, isAskedFor, loadHistory))
   )
     return {
       nodeId: recorded.nodeId,
@@ -68,7 +68,7 @@ export async function findOtherCopy(
     };
   const hasStores = standby !== undefined || view.otherStores !== undefined;
   const latest = hasStores
-    ? (await historyOf()).find((entry) => entry.isWholeCopy === true && isWanted(entry))
+    ? (await loadHistory()).find((entry) => entry.isWholeCopy === true && isWanted(entry))
     : undefined;
   if (latest !== undefined) return copyOf(latest, { isAskedFor });
   if (!isAskedFor) return undefined;
@@ -79,11 +79,11 @@ export async function findOtherCopy(
 async function mustUnpack(
   { standby }: VolumeView,
   isAskedFor: boolean,
-  historyOf: () => Promise<readonly HistoryEntry[]>,
+  loadHistory: () => Promise<readonly HistoryEntry[]>,
 ): Promise<boolean> {
   if (standby?.points !== undefined) return false;
   return (
-    !isAskedFor || !(await historyOf()).some(({ storeId }) => storeId === standby?.copy?.storeId)
+    !isAskedFor || !(await loadHistory()).some(({ storeId }) => storeId === standby?.copy?.storeId)
   );
 }
 

@@ -53,8 +53,8 @@ export class VolumeExport {
     const { nodeId } = await this.#requireExportable(name);
     const { node, access } = await this.#context.open(nodeId);
     const facts = await access.inspect(name);
-    const way = await chooseCopyMethod(access, facts === undefined ? [] : [facts]);
-    return { name, node, isConsistent: false, ...archiveOf(name, access, way) };
+    const method = await chooseCopyMethod(access, facts === undefined ? [] : [facts]);
+    return { name, node, isConsistent: false, ...archiveOf(name, access, method) };
   }
 
   /** Yields a consistent snapshot of the volumes, if their node can do that. The caller must read each archive before it asks for the next. */
@@ -115,18 +115,21 @@ export class VolumeExport {
     const { node, access } = await this.#context.open(nodeId);
     const found = await inspectAll(node, access, volumes);
     const names = found.map(({ name }) => name);
-    const way = await chooseCopyMethod(access, found);
+    const method = await chooseCopyMethod(access, found);
     const isInUse = found.some(({ users }) => users.length > 0);
 
-    if (isInUse && !request.asIs && way.name === "changes") {
+    if (isInUse && !request.asIs && method.name === "changes") {
       const maxPauseMs = request.maxPauseMs ?? defaultPauseMs(volumes);
-      const store = await this.#snapshot.take({ node, copies: way.copies }, { names, maxPauseMs });
+      const store = await this.#snapshot.take(
+        { node, copies: method.copies },
+        { names, maxPauseMs },
+      );
       yield* this.#snapshot.read(store, names);
       return;
     }
 
     for (const name of names)
-      yield { name, node, isConsistent: !isInUse, ...archiveOf(name, access, way) };
+      yield { name, node, isConsistent: !isInUse, ...archiveOf(name, access, method) };
     if (!isInUse && !request.asIs) await requireStillUnused(access, names);
   }
 
@@ -159,10 +162,10 @@ async function inspectAll(
 function archiveOf(
   name: string,
   access: VolumeAccess,
-  way: CopyMethod,
+  method: CopyMethod,
 ): Pick<ExportedVolume, "archive" | "engineReason"> {
-  if (way.name === "engine") return { archive: access.read(name), engineReason: way.reason };
-  return { archive: way.files.pack(name) };
+  if (method.name === "engine") return { archive: access.read(name), engineReason: method.reason };
+  return { archive: method.files.pack(name) };
 }
 
 /** Throws if a container started while unused volumes were read, because their archives may then be inconsistent. */

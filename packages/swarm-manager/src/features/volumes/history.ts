@@ -2,15 +2,15 @@ import { volumeNamed } from "@waggle/swarm-state";
 import type { Node, StoreHistory, View, VolumeStore } from "@waggle/swarm-state";
 import { withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
-import { groupOf } from "../../planner/volumes/consumers.ts";
+import { consistencyGroupOf } from "../../planner/volumes/consumers.ts";
 import { isAsideId } from "../../rules/set-aside-volumes.ts";
 import { allStoresOf } from "../../rules/copy-stores.ts";
-import { placeOf } from "../../rules/volume-advice.ts";
+import { nodeStateText } from "../../rules/volume-advice.ts";
 import { exactTimeText } from "../../rules/exact-time.ts";
 import { namedNode } from "../../rules/format.ts";
 import type { HistoryEntry, VolumeHistory } from "./api.ts";
 import { HISTORY_QUERY_TIMEOUT_MS } from "./limits.ts";
-import { type MeasureResult, bytesOf, measure } from "./measure.ts";
+import { type MeasureResult, bytesOf, measureData } from "./measure.ts";
 import { messageOf } from "./moving.ts";
 import { nodesWith } from "./views.ts";
 
@@ -42,9 +42,9 @@ export async function fetchHistory(
 ): Promise<VolumeHistory> {
   const [volumes, ...answers] = await Promise.all([
     fetchOtherVolumes(context, view, name),
-    ...allStoresOf(view, name).map((store) => pointsIn(context, view, { ...store, name })),
+    ...allStoresOf(view, name).map((store) => fetchStorePoints(context, view, { ...store, name })),
   ]);
-  const entries = [...withoutRepeats(answers.flatMap((answer) => answer.entries)), ...volumes];
+  const entries = [...withoutDuplicates(answers.flatMap((answer) => answer.entries)), ...volumes];
   return {
     entries: entries.sort((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0)),
     warnings: [...new Set(answers.flatMap(({ warnings }) => warnings))],
@@ -54,17 +54,17 @@ export async function fetchHistory(
 }
 
 /** Removes duplicate recovery points. A machine that rejoins may still have a copy store whose points have moved. The recorded store comes first. */
-function withoutRepeats(points: readonly HistoryEntry[]): HistoryEntry[] {
+function withoutDuplicates(points: readonly HistoryEntry[]): HistoryEntry[] {
   const seen = new Set<string>();
   return points.filter(({ id, atMs }) => !seen.has(`${id} ${atMs}`) && seen.add(`${id} ${atMs}`));
 }
 
-async function pointsIn(
+async function fetchStorePoints(
   context: HistoryContext,
   view: View,
   { nodeId, storeId, name }: VolumeStore & { readonly name: string },
 ): Promise<VolumeHistory> {
-  const place = placeOf(view, nodeId);
+  const place = nodeStateText(view, nodeId);
   const answer = await queryStore(context, view, { nodeId, storeId });
   if (typeof answer === "string")
     return {
@@ -142,7 +142,7 @@ async function fetchOtherVolumes(
   };
   const holders = nodesWith(view, name);
   // What was set aside stays on its node when the volume leaves.
-  const questions = [...view.list("node")].flatMap((node) => {
+  const queries = [...view.list("node")].flatMap((node) => {
     const names = volumesOn(view, node);
     const asides = names
       .filter((each) => each.startsWith(prefix) && isAsideId(each.slice(prefix.length)))
@@ -158,7 +158,7 @@ async function fetchOtherVolumes(
       { node, place: name, id: `on-${namedNode(view, node.id).name}`, together: names },
     ];
   });
-  return (await measure(context, questions))
+  return (await measureData(context, queries))
     .filter(({ answer }) => answer !== "missing")
     .map(({ node, place, id, together, answer }) => ({
       ...recordOf(id),
@@ -190,7 +190,7 @@ function changeOf(answer: MeasureResult): number | undefined {
 /** Those of `names` that are restored together with the volume: all that its services use too. Without a pin, that is not known, so all do. */
 function companionsAmong(view: View, name: string, names: readonly string[]): string[] {
   const volume = volumeNamed(view, name);
-  const group = volume && volume.nodeId !== "" ? groupOf(view, volume) : undefined;
+  const group = volume && volume.nodeId !== "" ? consistencyGroupOf(view, volume) : undefined;
   return names.filter(
     (other) => other !== name && (group?.some((each) => each.name === other) ?? true),
   );

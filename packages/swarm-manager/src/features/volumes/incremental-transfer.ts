@@ -8,8 +8,8 @@ import {
 import { chooseCopyMethod, copyVolumes, imageRequestOf } from "@waggle/swarm-state/internal";
 import { asideIdOf, asideNameOf } from "./history.ts";
 import { PRECOPY_ROUNDS_MAX, PRECOPY_CONVERGED_BYTES } from "./limits.ts";
-import { failed, groupIdOf, type MovingVolume } from "./moving.ts";
-import { copiedOf, pinDigestOf } from "./standby/fields.ts";
+import { permanentError, groupIdOf, type MovingVolume } from "./moving.ts";
+import { copiedVolumesOf, pinDigestOf } from "./standby/fields.ts";
 import type { TransferContext } from "./transfer.ts";
 
 type Context = Pick<TransferContext, "open" | "nameOf" | "progress">;
@@ -58,7 +58,7 @@ export class IncrementalTransfer {
   }
 
   /** Pre-copies while the tasks run, as long as the remaining changes shrink. Returns false if the move must fall back to tar archives. */
-  async copyEarly(volumes: readonly MovingVolume[]): Promise<boolean> {
+  async preCopy(volumes: readonly MovingVolume[]): Promise<boolean> {
     let previousBytes = Infinity;
     for (let round = 0; round < PRECOPY_ROUNDS_MAX; round++) {
       const sentBytes = await this.#copy(volumes);
@@ -89,7 +89,7 @@ export class IncrementalTransfer {
     const request: CopyRequest = {
       ...store,
       names: volumes.map(({ name }) => name),
-      known: copiedOf(volumes),
+      known: copiedVolumesOf(volumes),
       isThorough: this.#comparedId !== store.storeId,
     };
     let sentBytes = 0;
@@ -167,7 +167,7 @@ async function requireChosenCopyTime(context: Context, { move }: MovingVolume): 
   const { storeId = "", atMs = Infinity } = move.failover ?? {};
   const history = await context.open(move.toNodeId).points?.history(storeId);
   if ((history?.points.at(-1)?.atMs ?? 0) <= atMs) return;
-  throw failed(
+  throw permanentError(
     "a newer copy has arrived meanwhile. No volume was changed. To start from that one, fail over again",
   );
 }
@@ -175,7 +175,7 @@ async function requireChosenCopyTime(context: Context, { move }: MovingVolume): 
 /** Adds advice to an error about a damaged copy. Without its source, waiting cannot repair it. */
 function withAdviceOnDamage(error: unknown, name: string): unknown {
   if (!(error instanceof TaskAccessError) || error.reason !== "damaged") return error;
-  return failed(
+  return permanentError(
     `${error.message}. No volume was changed. Restore a point of \`swarm-node volume history ${name}\` or a backup,` +
       " or add --allow-damage to start from the copy as it is",
   );

@@ -19,16 +19,16 @@ export interface MeasureRequest {
 export type MeasureResult = DataFacts | "missing" | "unknown";
 
 /** Measures these volumes and paths on their nodes. Takes a few seconds at most, and never rejects. */
-export async function measure<T extends MeasureRequest>(
+export async function measureData<T extends MeasureRequest>(
   { openData, clock }: MeasureContext,
-  questions: readonly T[],
+  requests: readonly T[],
 ): Promise<(T & { answer: MeasureResult })[]> {
   const answers = new Map<string, MeasureResult>();
   const keyOf = ({ node, place }: MeasureRequest): string => `${node.id}/${place}`;
   const endMs = (clock?.now() ?? 0) + MEASURE_BUDGET_MS;
   // All loops read from this one iterator, so each request is sent once.
-  const remaining = questions.values();
-  const askRemaining = async (): Promise<void> => {
+  const remaining = requests.values();
+  const measureRemaining = async (): Promise<void> => {
     for (const { node, place } of remaining) {
       if (openData === undefined || clock === undefined || clock.now() > endMs) return;
       const key = keyOf({ node, place });
@@ -45,8 +45,8 @@ export async function measure<T extends MeasureRequest>(
       }
     }
   };
-  await Promise.all(Array.from({ length: CONCURRENT_MEASUREMENTS_MAX }, askRemaining));
-  return questions.map((question) => ({
+  await Promise.all(Array.from({ length: CONCURRENT_MEASUREMENTS_MAX }, measureRemaining));
+  return requests.map((question) => ({
     ...question,
     answer: answers.get(keyOf(question)) ?? "unknown",
   }));

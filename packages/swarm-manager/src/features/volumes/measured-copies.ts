@@ -3,7 +3,7 @@ import { pathOfPin } from "@waggle/swarm-state/internal";
 import { getOrInsert } from "../../internal/maps.ts";
 import { isPinUnconfirmed, newerCopiesOf } from "../../rules/newer-copies.ts";
 import type { VolumeCopyView, VolumeView } from "./api.ts";
-import { type MeasureResult, type MeasureContext, measure } from "./measure.ts";
+import { type MeasureResult, type MeasureContext, measureData } from "./measure.ts";
 import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
 interface NodeAnswer {
@@ -17,12 +17,16 @@ export async function withMeasuredCopies(
   view: View,
   volumes: readonly VolumeView[],
 ): Promise<VolumeView[]> {
-  const questions = volumes.flatMap((listed) => {
+  const queries = volumes.flatMap((listed) => {
     const { name } = listed.volume;
-    return nodesToAsk(view, listed).map((node) => ({ node, name, place: pathOfPin(name) ?? name }));
+    return nodesToQuery(view, listed).map((node) => ({
+      node,
+      name,
+      place: pathOfPin(name) ?? name,
+    }));
   });
   const answersByName = new Map<string, NodeAnswer[]>();
-  for (const answer of await measure(context, questions))
+  for (const answer of await measureData(context, queries))
     getOrInsert(answersByName, answer.name, () => []).push(answer);
   return volumes.map((listed) =>
     withAnswers(view, listed, answersByName.get(listed.volume.name) ?? []),
@@ -30,7 +34,7 @@ export async function withMeasuredCopies(
 }
 
 /** Lists the nodes to query. After a recovery, their reports may be outdated, and only the leader's scan shows which nodes have no copy. */
-function nodesToAsk(view: View, { volume, copies = [] }: VolumeView): Node[] {
+function nodesToQuery(view: View, { volume, copies = [] }: VolumeView): Node[] {
   const { nodeId, isCreated, survey } = volume;
   if (isPinUnconfirmed(volume) && survey === undefined) return nodesThatKeepVolumes(view);
   const ids = new Set([

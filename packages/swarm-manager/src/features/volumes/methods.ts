@@ -5,7 +5,7 @@ import { precondition } from "../../errors.ts";
 import { otherMembersOf } from "../../planner/clusters/data.ts";
 import { CLUSTER_MEMBERS_MAX } from "../../planner/limits.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import { anyText, requestId } from "../../requests.ts";
 import { fetchHistory } from "./history.ts";
 import { beginRestore, restorationsOf, validateRestore } from "./restore/begin.ts";
@@ -15,7 +15,7 @@ import { removeVolume } from "./remove.ts";
 import { listVolumes, nodesWith, volumeView } from "./views.ts";
 import { setNode, stopConsumers } from "./writes.ts";
 import type { ReadMethods, WriteMethods } from "../../control/method.ts";
-import { notPinned } from "./validate.ts";
+import { notPinnedError } from "./validate.ts";
 import type {
   VolumeFailoverRequest,
   VolumeFailovers,
@@ -27,7 +27,7 @@ import type {
   VolumeRemovals,
   VolumeWrites,
 } from "./api.ts";
-import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import { isReleasable } from "../../rules/standby.ts";
 import { beginFailover } from "./begin-failover.ts";
 import { beginMove } from "./begin-move.ts";
@@ -91,7 +91,8 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
     timeoutMs: RESTORE_REQUEST_TIMEOUT_MS,
     run: async (context, request) => {
       const { store, newId, caller } = context;
-      if (isRestricted(caller)) throw refusal(caller, "start a service from a standby copy");
+      if (isRestricted(caller))
+        throw permissionDenied(caller, "start a service from a standby copy");
       const history = await fetchHistory(context, store.view(), request.name);
       await store.update((tx) => {
         beginFailover(tx, request, { history, newId });
@@ -147,14 +148,14 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
 function requireVolume(view: View, name: string): Volume {
   const isName = isVolumeName(name) || pathOfPin(name) !== undefined;
   const volume = isName ? volumeNamed(view, name) : undefined;
-  if (volume === undefined) throw notPinned(name);
+  if (volume === undefined) throw notPinnedError(name);
   return volume;
 }
 
 /** Removes a volume's pin. While tasks or nodes reference the volume, its object stays. Otherwise they would pin it again where it was. */
 function release(tx: Transaction, volume: Volume): void {
   const { name } = volume;
-  const users = usersOf(tx, name);
+  const users = consumersOf(tx, name);
   const running = users.find(
     (task) => ["starting", "running"].includes(task.status.state) && mayStillRun(tx, task),
   );

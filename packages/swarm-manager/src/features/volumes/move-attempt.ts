@@ -3,12 +3,12 @@ import type { SwarmStore, Task, VolumeAccess, VolumeMove } from "@waggle/swarm-s
 import { forwardAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Clock } from "../../clock.ts";
 import { mayStillRun } from "../../planner/task-predicates.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import type { OpenVolumes } from "../../ports/volumes.ts";
 import { clearanceOf } from "../../rules/deployment-points.ts";
 import { namedNode } from "../../rules/format.ts";
 import { MOVE_PROGRESS_MS, MOVE_STALL_TIMEOUT_MS } from "./limits.ts";
-import { failed, type MovingVolume, updateMoves } from "./moving.ts";
+import { permanentError, type MovingVolume, updateMoves } from "./moving.ts";
 import { withOriginRecords } from "./origins.ts";
 import { completeRestore } from "./restore/complete.ts";
 import { type RestoreContext, RestoreSteps } from "./restore/steps.ts";
@@ -79,7 +79,7 @@ export class MoveAttempt {
       this.#volumes.filter((volume) => transfers.get(volume)?.needsCopy);
 
     await forEachTransfer((transfer) => transfer.check());
-    const incremental = await this.#copyEarly(volumesToCopy());
+    const incremental = await this.#preCopy(volumesToCopy());
     await this.#stopTasks();
 
     const secondCheck = forEachTransfer(async (transfer) => {
@@ -93,24 +93,24 @@ export class MoveAttempt {
     const [isStaged = false] = await Promise.all([
       incremental?.stage(rest, secondCheck),
       secondCheck,
-      incremental === undefined ? undefined : this.#enter("copying"),
+      incremental === undefined ? undefined : this.#enterPhase("copying"),
     ]);
     if (isStaged) for (const volume of rest) transfers.get(volume)?.noteStaged();
     else await forEachTransfer((transfer) => transfer.copy());
 
     await forEachTransfer((transfer) => transfer.finish());
-    await this.#arrive((volume) => transfers.get(volume)?.hasData === true);
+    await this.#completeMoves((volume) => transfers.get(volume)?.hasData === true);
   }
 
   /** Pre-copies data while the tasks run. Returns the transfer that sends the remaining changes, or `undefined` if the move must fall back to full tar archives. */
-  async #copyEarly(volumes: readonly MovingVolume[]): Promise<IncrementalTransfer | undefined> {
+  async #preCopy(volumes: readonly MovingVolume[]): Promise<IncrementalTransfer | undefined> {
     if (volumes.length === 0) return undefined;
     const incremental = await IncrementalTransfer.open(this.#contextOf(), this.#volumes);
     const tasksStillRun = this.#volumes.some(({ move }) => move.isEarly);
     if (incremental === undefined || !tasksStillRun) return incremental;
-    await incremental.loadImages(this.#users());
-    await this.#enter("copying");
-    const fitsInStore = await incremental.copyEarly(volumes);
+    await incremental.loadImages(this.#consumers());
+    await this.#enterPhase("copying");
+    const fitsInStore = await incremental.preCopy(volumes);
     return fitsInStore ? incremental : undefined;
   }
 
@@ -122,7 +122,7 @@ export class MoveAttempt {
     const swap = await stageFailover(this.#contextOf(), this.#volumes, { hasSource });
     await this.#stopTasks();
     await swap();
-    await this.#arrive(({ move }) => move.source !== undefined);
+    await this.#completeMoves(({ move }) => move.source !== undefined);
   }
 
   async #restore(): Promise<void> {
@@ -130,12 +130,12 @@ export class MoveAttempt {
     const all = this.#volumes.map(
       (volume) => new RestoreSteps(this.#restoreContextOf(volume), volume),
     );
-    await this.#enter("copying");
+    await this.#enterPhase("copying");
     for (const steps of all) await steps.stage();
     // This throws if the rollback has ended meanwhile, so that no task is stopped needlessly.
-    this.#isCleared();
+    this.#checkSwapAllowed();
     await this.#stopTasks();
-    while (!this.#isCleared()) await this.#untilChanged();
+    while (!this.#checkSwapAllowed()) await this.#untilChanged();
     await this.#setOverwriting(this.#volumes, true);
     try {
       for (const steps of all) await steps.swap();
@@ -162,11 +162,11 @@ export class MoveAttempt {
   }
 
   /** Whether a restore may swap. The rollback of a stack first stops its other services. @throws if that rollback has ended. */
-  #isCleared(): boolean {
+  #checkSwapAllowed(): boolean {
     const [{ move }] = this.#volumes as [MovingVolume];
     this.#ended.signal.throwIfAborted();
     const clearance = clearanceOf(this.#context.store.view(), move);
-    if (clearance === "ended") throw failed("its rollback has ended");
+    if (clearance === "ended") throw permanentError("its rollback has ended");
     return clearance === "go";
   }
 
@@ -178,7 +178,7 @@ export class MoveAttempt {
     unsubscribe();
   }
 
-  async #arrive(hasData: (volume: MovingVolume) => boolean): Promise<void> {
+  async #completeMoves(hasData: (volume: MovingVolume) => boolean): Promise<void> {
     const created = new Set(this.#volumes.filter(hasData).map(({ id }) => id));
     await updateMoves(this.#context.store, this.#volumes, (tx, volume) => {
       setNode(tx, afterArrival(tx, withOriginRecords(tx, volume)), {
@@ -194,7 +194,7 @@ export class MoveAttempt {
     return {
       open: (nodeId) => this.#open(nodeId),
       nameOf: (nodeId) => this.#nameOf(nodeId),
-      enter: (phase) => this.#enter(phase),
+      enter: (phase) => this.#enterPhase(phase),
       progress: (bytes) => {
         this.#copiedBytes.set(id, (this.#copiedBytes.get(id) ?? 0) + bytes);
         this.#noteProgress();
@@ -222,9 +222,9 @@ export class MoveAttempt {
   }
 
   /** The tasks that may run with the volumes. */
-  #users(): Task[] {
+  #consumers(): Task[] {
     const view = this.#context.store.view();
-    const tasks = this.#volumes.flatMap(({ name }) => usersOf(view, name));
+    const tasks = this.#volumes.flatMap(({ name }) => consumersOf(view, name));
     return tasks.filter((task) => mayStillRun(view, task));
   }
 
@@ -232,11 +232,11 @@ export class MoveAttempt {
   async #stopTasks(): Promise<void> {
     const { clock } = this.#context;
     const { signal } = this.#ended;
-    await this.#enter("stopping");
+    await this.#enterPhase("stopping");
     const sinceMs = clock.now();
     for (;;) {
       signal.throwIfAborted();
-      const running = this.#users();
+      const running = this.#consumers();
       if (running.length === 0) return;
       const isInGracePeriod = ({ spec }: Task): boolean =>
         clock.now() < sinceMs + spec.container.stopGracePeriodMs;
@@ -273,7 +273,7 @@ export class MoveAttempt {
     this.#progressAtMs = this.#context.clock.now();
   }
 
-  async #enter(phase: VolumeMove["phase"]): Promise<void> {
+  async #enterPhase(phase: VolumeMove["phase"]): Promise<void> {
     await this.#saveProgress(phase);
     this.#noteProgress();
   }
@@ -294,7 +294,7 @@ export class MoveAttempt {
 
   #open(nodeId: string): VolumeAccess {
     const node = this.#context.store.view().get("node", nodeId);
-    if (node === undefined) throw failed(`node ${nodeId} was removed`);
+    if (node === undefined) throw permanentError(`node ${nodeId} was removed`);
     return this.#context.open(node, this.#ended.signal);
   }
 

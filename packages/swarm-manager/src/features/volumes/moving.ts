@@ -15,7 +15,7 @@ export function groupIdOf({ id, groupId = id }: VolumeMove): string {
   return groupId;
 }
 
-/** Calls `write` for each volume in one transaction, unless a move has ended. @throws TaskAccessError `failed` if one has. */
+/** Calls `write` for each volume in one transaction, unless a move has ended. @throws TaskAccessError `permanentError` if one has. */
 export function updateMoves<T>(
   store: SwarmStore,
   volumes: readonly MovingVolume[],
@@ -24,7 +24,7 @@ export function updateMoves<T>(
   return store.update((tx) =>
     volumes.map(({ id, move }) => {
       const volume = tx.get("volume", id);
-      if (volume?.move?.id !== move.id) throw failed("the move was cancelled");
+      if (volume?.move?.id !== move.id) throw permanentError("the move was cancelled");
       return write(tx, { ...volume, move: volume.move });
     }),
   );
@@ -38,7 +38,7 @@ export function cancelCompanions(tx: Transaction, { id, move }: Volume): void {
 }
 
 /** Creates a permanent error, which a retry would not fix. */
-export function failed(message: string): TaskAccessError {
+export function permanentError(message: string): TaskAccessError {
   return new TaskAccessError("failed", message);
 }
 

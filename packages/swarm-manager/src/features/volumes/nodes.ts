@@ -29,8 +29,8 @@ export async function markOldCopy(
   name: string,
   departure: VolumeDeparture,
 ): Promise<void> {
-  const way = await chooseCopyMethod(access);
-  if (way.name !== "engine") await way.files.leave(name, departure);
+  const method = await chooseCopyMethod(access);
+  if (method.name !== "engine") await method.files.leave(name, departure);
 }
 
 /** The default for a manager without the option `openVolumes`. */

@@ -2,7 +2,7 @@
 import { STACK_LABEL } from "@waggle/swarm-state";
 import type { DataOrigin, Stack, Transaction, View, Volume } from "@waggle/swarm-state";
 import { MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
-import { allUsersOf } from "../../planner/volumes/consumers.ts";
+import { allConsumersOf } from "../../planner/volumes/consumers.ts";
 import { runsOf } from "../../rules/revision-runs.ts";
 import { deploymentsOf, findStack } from "../../rules/stack-members.ts";
 import { asideIdOf } from "./history.ts";
@@ -32,7 +32,10 @@ export function currentOrigin(view: View, group: readonly Volume[]): DataOrigin 
 }
 
 /** Whether the data may lack the effects of this deployment of their stack. */
-export function lacks({ revision, isDeployed, undone = [] }: DataOrigin, number: number): boolean {
+export function mayLackDeployment(
+  { revision, isDeployed, undone = [] }: DataOrigin,
+  number: number,
+): boolean {
   return number > revision || (number === revision && !isDeployed) || undone.includes(number);
 }
 
@@ -64,11 +67,16 @@ function withUndone(view: View, origin: DataOrigin): DataOrigin | undefined {
     number,
     ...jobsRanIn,
   ]);
-  return { ...origin, undone: [...new Set(known)].filter((number) => lacks(origin, number)) };
+  return {
+    ...origin,
+    undone: [...new Set(known)].filter((number) => mayLackDeployment(origin, number)),
+  };
 }
 
 function stackUsing(view: View, { name, owner = "" }: Volume): Stack | undefined {
-  const names = allUsersOf(view, name).flatMap(({ service }) => service.labels[STACK_LABEL] ?? []);
+  const names = allConsumersOf(view, name).flatMap(
+    ({ service }) => service.labels[STACK_LABEL] ?? [],
+  );
   const [user = owner] = names.sort();
   return findStack(view, names.includes(owner) ? owner : user);
 }

@@ -2,7 +2,7 @@ import { type Change, TaskAccessError, type View, volumeNamed } from "@waggle/sw
 import { forwardAbort, stagingVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { Logger } from "../../logger.ts";
 import type { LeaderContext, LeaderReconciler, ExplainSubject } from "../../loop/reconcilers.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import { namedNode, nodeArgument } from "../../rules/format.ts";
 import { MoveAttempt, type MoveContext } from "./move-attempt.ts";
 import { cleanUpTarget } from "./cleanup.ts";
@@ -43,7 +43,7 @@ class VolumeReconciler implements LeaderReconciler {
   }
 
   concerns(id: string, { services }: ExplainSubject, view: View): boolean {
-    const users = this.#groups.get(id)?.volumes.flatMap((volume) => usersOf(view, volume.name));
+    const users = this.#groups.get(id)?.volumes.flatMap((volume) => consumersOf(view, volume.name));
     return users?.some(({ serviceId }) => services.some(({ id }) => id === serviceId)) ?? false;
   }
 

@@ -3,7 +3,7 @@ import { storeVolumeName, withDeadline } from "@waggle/swarm-state/internal";
 import type { ControlContext } from "../../control/method.ts";
 import { ControlError, precondition } from "../../errors.ts";
 import { requireObject } from "../../require.ts";
-import { isNodeLost, placeOf } from "../../rules/volume-advice.ts";
+import { isNodeLost, nodeStateText } from "../../rules/volume-advice.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { isStoreRestored } from "./moving.ts";
 import { withStandby } from "./standby/fields.ts";
@@ -15,7 +15,9 @@ export async function removeStore(
 ): Promise<void> {
   if (openVolumes === undefined || clock === undefined)
     throw new ControlError("unimplemented", "this manager cannot reach the volumes of nodes");
-  const node = await store.update((tx) => requireObject(tx, "node", nodeOfUnused(tx, storeId)));
+  const node = await store.update((tx) =>
+    requireObject(tx, "node", requireUnusedStoreNode(tx, storeId)),
+  );
   try {
     await withDeadline(clock, REMOVAL_MS_MAX, async (signal) => {
       const { copies } = openVolumes(node, signal);
@@ -26,7 +28,7 @@ export async function removeStore(
   } catch (cause) {
     if (!(cause instanceof TaskAccessError)) throw cause;
     const code = cause.code === "unavailable" ? "unavailable" : "failed-precondition";
-    const message = `deleting ${storeVolumeName(storeId)} failed on ${placeOf(store.view(), node.id)}: ${cause.message}.`;
+    const message = `deleting ${storeVolumeName(storeId)} failed on ${nodeStateText(store.view(), node.id)}: ${cause.message}.`;
     throw new ControlError(code, message, { cause });
   }
   await store.update((tx) => {
@@ -37,7 +39,7 @@ export async function removeStore(
   });
 }
 
-function nodeOfUnused(view: View, storeId: string): string {
+function requireUnusedStoreNode(view: View, storeId: string): string {
   const name = storeVolumeName(storeId);
   const volumes = [...view.listBy("volume", "standby", storeId)];
   const owner = volumes.find(({ standby }) =>
@@ -63,7 +65,7 @@ function nodeOfUnused(view: View, storeId: string): string {
   if (nodeId === undefined) throw new ControlError("not-found", `no node has a copy ${name}`);
   if (isNodeLost(view, nodeId))
     throw precondition(
-      `${name} is on ${placeOf(view, nodeId)}, and cannot be deleted there now. Nothing changed.`,
+      `${name} is on ${nodeStateText(view, nodeId)}, and cannot be deleted there now. Nothing changed.`,
     );
   return nodeId;
 }

@@ -6,9 +6,9 @@ import { ControlError, precondition } from "../../errors.ts";
 import { wasAssigned } from "../../planner/task-predicates.ts";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { requireObject } from "../../require.ts";
-import { isRestricted, refusal } from "../../rules/ownership.ts";
+import { isRestricted, permissionDenied } from "../../rules/ownership.ts";
 import { untrackedStoresOf } from "../../rules/copy-stores.ts";
-import { placeOf } from "../../rules/volume-advice.ts";
+import { nodeStateText } from "../../rules/volume-advice.ts";
 import { namedNode, nodeNames } from "../../rules/format.ts";
 import { REMOVAL_MS_MAX } from "./limits.ts";
 import { removeStore } from "./remove-store.ts";
@@ -22,7 +22,7 @@ export async function removeVolume(
   { name, nodeId }: { readonly name: string; readonly nodeId?: string | undefined },
 ): Promise<void> {
   const { store, caller } = context;
-  if (isRestricted(caller)) throw refusal(caller, "delete a volume");
+  if (isRestricted(caller)) throw permissionDenied(caller, "delete a volume");
   const storeId = storeIdOf(name);
   if (storeId !== undefined) return removeStore(context, storeId);
   const nodes = await store.update((tx) =>
@@ -72,7 +72,7 @@ function requireIdle(view: View, name: string, node: Node): void {
     throw precondition(`volume ${name} is moving. Nothing changed. Wait until that has ended.`);
   if (node.status.state !== "ready")
     throw precondition(
-      `volume ${name} is on ${placeOf(view, node.id)}, and cannot be deleted there now. Nothing changed. Start that node, or remove it.`,
+      `volume ${name} is on ${nodeStateText(view, node.id)}, and cannot be deleted there now. Nothing changed. Start that node, or remove it.`,
     );
   for (const task of view.listBy("task", "volume", name))
     if (task.nodeId === node.id && wasAssigned(task) && !hasEnded(task))

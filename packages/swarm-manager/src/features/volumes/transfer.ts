@@ -1,6 +1,6 @@
 import type { VolumeAccess, VolumeFacts, VolumeFiles, VolumeMove } from "@waggle/swarm-state";
 import { chooseCopyMethod, stagingVolumeName } from "@waggle/swarm-state/internal";
-import { failed, groupIdOf, type MovingVolume } from "./moving.ts";
+import { permanentError, groupIdOf, type MovingVolume } from "./moving.ts";
 
 /** The context that a move attempt provides to a transfer. */
 export interface TransferContext {
@@ -54,7 +54,7 @@ export class Transfer {
     const { source } = this.#volume.move;
     const { users = [] } = this.#source ?? {};
     if (source === undefined || users.length === 0) return;
-    throw failed(
+    throw permanentError(
       `container ${users.join(", ")} on node ${this.#context.nameOf(source.nodeId)} uses volume ${source.name}. Stop it first`,
     );
   }
@@ -66,7 +66,7 @@ export class Transfer {
     const target = this.#context.open(move.toNodeId);
     const existing = await target.inspect(name);
     if (move.source === undefined) {
-      if (existing === undefined) throw failed(`node ${to} has no volume ${name}`);
+      if (existing === undefined) throw permanentError(`node ${to} has no volume ${name}`);
       return;
     }
     this.#stage = await target.files?.stateOf(move.id);
@@ -78,21 +78,21 @@ export class Transfer {
     const mustHaveData =
       isCreated || this.#isImport || this.#source !== undefined || existing !== undefined;
     if (source === undefined && mustHaveData)
-      throw failed(
+      throw permanentError(
         `node ${from} has no volume ${move.source.name}. To use one that ${to} has, add --no-copy`,
       );
     this.#source = source;
     if (source?.isLocal === false || existing?.isLocal === false)
-      throw failed(
+      throw permanentError(
         `a driver or a mount has the data of volume ${name}, so they are not copied. Add --no-copy`,
       );
     const isTargetFree = existing === undefined || existing.moveId === move.id;
     if (isTargetFree) return;
     const sharesEngine = existing.identity !== "" && existing.identity === source?.identity;
     if (sharesEngine && !this.#isImport)
-      throw failed(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
+      throw permanentError(`nodes ${from} and ${to} have the same Docker Engine. Add --no-copy`);
     if (!move.replaces)
-      throw failed(`node ${to} has a volume ${name} already${this.#advice(existing)}`);
+      throw permanentError(`node ${to} has a volume ${name} already${this.#advice(existing)}`);
   }
 
   /** Copies with an archive, and compares. A target that has {@link VolumeFiles} keeps its old data until {@link finish}. */
@@ -128,7 +128,7 @@ export class Transfer {
         : [source.checksums(sourceName), target.checksums(copyName)];
     const [original, copy] = await Promise.all(sums.map((each) => this.#lastOf(each)));
     if (original !== copy)
-      throw failed(["the copy differs from the original", ...warnings].join(": "));
+      throw permanentError(["the copy differs from the original", ...warnings].join(": "));
   }
 
   /** Replaces the old data of the target with the copy. */
@@ -175,6 +175,6 @@ export class Transfer {
 
 /** Returns direct access to the node's volume files, or `undefined` if the node copies only through its Engine. */
 async function openFileAccess(access: VolumeAccess): Promise<VolumeFiles | undefined> {
-  const way = await chooseCopyMethod(access);
-  return way.name === "engine" ? undefined : way.files;
+  const method = await chooseCopyMethod(access);
+  return method.name === "engine" ? undefined : method.files;
 }

@@ -5,14 +5,14 @@ import { ControlError, precondition } from "../../errors.ts";
 import { hasPlatform, meetsConstraints } from "../../planner/placement.ts";
 import { isLive, mayStillRun } from "../../planner/task-predicates.ts";
 import { blockedReasonOf, offersVolumes } from "../../planner/volumes/filters.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
-import { allUsersOf, companionsOf } from "../../planner/volumes/consumers.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
+import { allConsumersOf, companionsOf } from "../../planner/volumes/consumers.ts";
 import { requireObject } from "../../require.ts";
-import { placeOf, recoveryOptions } from "../../rules/volume-advice.ts";
+import { nodeStateText, recoveryOptions } from "../../rules/volume-advice.ts";
 import { namedNode } from "../../rules/format.ts";
-import { failed, type MovingVolume } from "./moving.ts";
+import { permanentError, type MovingVolume } from "./moving.ts";
 
-export function notPinned(name: string): ControlError {
+export function notPinnedError(name: string): ControlError {
   return new ControlError(
     "not-found",
     `no volume ${name} is pinned. A service pins its volumes with the label ${PIN_VOLUMES_LABEL}=true.` +
@@ -30,7 +30,7 @@ export function validateSource(view: View, volume: Volume): void {
   if (blockedReason !== undefined) throw refusal(blockedReason);
   const node = view.get("node", volume.nodeId);
   if (node === undefined || node.status.state === "down")
-    throw refusal(`is on ${placeOf(view, volume.nodeId)}`);
+    throw refusal(`is on ${nodeStateText(view, volume.nodeId)}`);
   requireSupport(view, node);
 }
 
@@ -41,12 +41,12 @@ export function validateTarget(
   node: Node,
   { stack }: VolumeRestore = {},
 ): void {
-  const place = placeOf(view, node.id);
+  const place = nodeStateText(view, node.id);
   const refusal = (reason: string, advice: string): Error =>
     precondition(`volume ${name} cannot go to ${place}${reason}. Nothing changed. ${advice}`);
   if (node.status.state === "down") throw refusal("", "Start it, or choose another node.");
   requireSupport(view, node);
-  for (const task of usersOf(view, name)) {
+  for (const task of consumersOf(view, name)) {
     if (!isLive(task) || !mayStillRun(view, task)) continue;
     const { name: service } = task.service;
     if (node.spec.availability !== "active")
@@ -64,7 +64,7 @@ export function validateTarget(
   const volume = volumeNamed(view, name);
   // A volume that stays on its node needs no placement check, unless it awaits a backup: a restored manager keeps its node id on a different machine.
   if (volume?.nodeId === node.id && awaitedBackupOf(volume) === undefined) return;
-  for (const { service, spec } of allUsersOf(view, name)) {
+  for (const { service, spec } of allConsumersOf(view, name)) {
     if (!meetsConstraints(node, spec))
       throw refusal(`: it does not meet the constraints of ${service.name}`, "Change them first.");
     if (!hasPlatform(node, spec))
@@ -79,7 +79,7 @@ export function validateTarget(
 export function validateStop(view: View, { name, move }: MovingVolume): void {
   const [other] = companionsOf(view, name, move.toNodeId);
   if (other !== undefined && move.restore === undefined)
-    throw failed(
+    throw permanentError(
       `a service that mounts volume ${name} now also mounts ${other.name}. Move the volume again`,
     );
   validateTarget(view, name, requireObject(view, "node", move.toNodeId), move.restore);

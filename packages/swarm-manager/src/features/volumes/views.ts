@@ -5,7 +5,7 @@ import { byAge, type ReplicaName } from "../../planner/replicas.ts";
 import { isLive } from "../../planner/task-predicates.ts";
 import { copiesOf, wouldReport } from "../../planner/volumes/copies.ts";
 import { keptVolumesFor } from "../../planner/volumes/own-data.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import { createGroupNamer } from "../../planner/volumes/consumers.ts";
 import { NAMED_VOLUMES_MAX } from "../../rules/limits.ts";
 import { standbyOf } from "../../rules/standby.ts";
@@ -67,13 +67,13 @@ export function servicesOf(view: View, name: string): Service[] {
     if (service !== undefined && (isLive(task) || service.jobStatus !== undefined))
       services.add(service);
   }
-  const keeper = keeperOf(view, name);
+  const keeper = imageVolumeOwnerOf(view, name);
   if (keeper !== undefined) services.add(keeper);
   return [...services];
 }
 
 /** The service whose next task will reuse this image volume (a Dockerfile `VOLUME`). The task index does not find a service that is global or scaled to 0. */
-function keeperOf(view: View, name: string): Service | undefined {
+function imageVolumeOwnerOf(view: View, name: string): Service | undefined {
   const { replica } = volumeNamed(view, name) ?? {};
   const service = view.byName("service", replica?.service ?? name.split(".0.")[0] ?? "");
   if (service === undefined || (replica?.slot ?? 1) > 1) return undefined;
@@ -136,7 +136,7 @@ function unpinnedVolumes(view: View, { all }: { readonly all: boolean }): Volume
 /** Lists the tasks that mount the volume and should run but do not: one for each service replica, up to `NAMED_VOLUMES_MAX`. */
 export function waitingTasksOf(view: View, { name, sinceMs }: Volume): WaitingTask[] {
   const replicas = new Map<string, Task[]>();
-  for (const task of usersOf(view, name).toSorted(byAge))
+  for (const task of consumersOf(view, name).toSorted(byAge))
     if (task.desiredState !== "remove")
       replicas.set(replicaKey(task), [...(replicas.get(replicaKey(task)) ?? []), task]);
   const hasFailed = ({ status }: Task): boolean =>

@@ -8,12 +8,12 @@ import {
 import { volumeId } from "@waggle/swarm-state/internal";
 import { causeToLeave, isLive, wasAssigned } from "../../planner/task-predicates.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
-import { usersOf } from "../../planner/volumes/pins.ts";
+import { consumersOf } from "../../planner/volumes/pins.ts";
 import { FORMER_NODES_MAX } from "./limits.ts";
 
 /** Stops the tasks that use the volume, also those that could stay when their node returns. The orchestrator replaces them. */
 export function stopConsumers(tx: Transaction, name: string): void {
-  for (const task of usersOf(tx, name)) {
+  for (const task of consumersOf(tx, name)) {
     if (task.mayStay === true) tx.update({ ...task, mayStay: undefined });
     if (!isLive(task) || !wasAssigned(task) || hasEnded(task)) continue;
     // Agents of earlier releases refuse a cause that they do not know.

@@ -2,7 +2,7 @@ import type { Annotations, View, Volume } from "@waggle/swarm-state";
 import { groupBy } from "../../internal/maps.ts";
 import { keptVolumesFor } from "../volumes/own-data.ts";
 import { pinnedVolumesOf } from "../volumes/pins.ts";
-import { allUsersOf } from "../volumes/consumers.ts";
+import { allConsumersOf } from "../volumes/consumers.ts";
 import { clusterOfService, latestContentOf } from "./lookup.ts";
 import { replicasOf } from "./recognise.ts";
 
@@ -45,7 +45,7 @@ export function homeOfMember({ volumes: [volume] }: MemberData): string | undefi
  * such as one with certificates, do not count. Nor do those without data.
  */
 export function otherMembersOf(view: View, names: readonly string[]): MemberData[] {
-  const users = names.flatMap((name) => allUsersOf(view, name));
+  const users = names.flatMap((name) => allConsumersOf(view, name));
   const byCluster = groupBy(users, ({ service }) => clusterOfService(view, service));
   return [...byCluster.values()].flatMap(([{ service }]) => {
     const all = dataOfMembers(view, service);

@@ -1,6 +1,6 @@
 import type { Service, Task, View } from "@waggle/swarm-state";
 import { updateConfigOf } from "../updater/update-progress.ts";
-import { clusterMembers, isMissing, type Member } from "./members.ts";
+import { clusterMembers, isMissing, type ClusterMember } from "./members.ts";
 
 /**
  * From when an update may stop the task whose place `successor` takes. A deployment has checked the other members before it
@@ -17,6 +17,6 @@ export function disruptionAllowedAtMs(view: View, service: Service, successor: T
   return isBehind ? Infinity : Math.max(0, ...others.map(({ steadyAtMs }) => steadyAtMs));
 }
 
-function isAboutToStop({ running, live }: Member): boolean {
+function isAboutToStop({ running, live }: ClusterMember): boolean {
   return running !== undefined && live.some(({ status }) => status.state === "ready");
 }

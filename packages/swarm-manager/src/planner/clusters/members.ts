@@ -9,7 +9,7 @@ import { clusterOfService, stackOf } from "./lookup.ts";
 import { replicasOf } from "./recognise.ts";
 
 /** A replica in a cluster. */
-export interface Member {
+export interface ClusterMember {
   /** `SERVICE`, or `SERVICE.SLOT` if the service has several. */
   readonly name: string;
   readonly service: string;
@@ -21,13 +21,13 @@ export interface Member {
 }
 
 /** All members of the service's cluster, including its own. Empty if it is in none. */
-export function clusterMembers(view: View, service: Annotations): Member[] {
+export function clusterMembers(view: View, service: Annotations): ClusterMember[] {
   const stack = stackOf(view, service);
   const names = clusterOfService(view, service)?.services ?? [];
   return stack === undefined ? [] : names.flatMap((name) => membersOfService(view, stack, name));
 }
 
-export function isMissing({ steadyAtMs }: Member): boolean {
+export function isMissing({ steadyAtMs }: ClusterMember): boolean {
   return steadyAtMs === Infinity;
 }
 
@@ -41,7 +41,7 @@ export function hasHealthCheck({ task }: ServiceSpec): boolean {
   return (task.container.healthCheck?.test[0] ?? "NONE") !== "NONE";
 }
 
-function membersOfService(view: View, stack: Stack, name: string): Member[] {
+function membersOfService(view: View, stack: Stack, name: string): ClusterMember[] {
   const service = view.byName("service", name);
   const latestMs = newMemberDeadline(stack, name, service);
   const absent = { name, service: name, live: [], running: undefined, steadyAtMs: latestMs };

@@ -3,7 +3,7 @@ import { globalJobMode, globalMode } from "./global.ts";
 import type { Mode } from "./mode.ts";
 import { replicatedJobMode } from "./replicated-job.ts";
 import { replicatedMode } from "./replicated.ts";
-import { scheduled } from "./scheduled.ts";
+import { withScheduleRules } from "./scheduled.ts";
 
 const MODES: Readonly<Record<ServiceMode["type"], Mode>> = {
   replicated: replicatedMode,
@@ -15,5 +15,5 @@ const MODES: Readonly<Record<ServiceMode["type"], Mode>> = {
 /** Returns the rules of the service's mode. */
 export function modeOf({ spec, schedule }: Service): Mode {
   const mode = MODES[spec.mode.type];
-  return schedule === undefined ? mode : scheduled(mode);
+  return schedule === undefined ? mode : withScheduleRules(mode);
 }

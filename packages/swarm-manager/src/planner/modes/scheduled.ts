@@ -4,7 +4,7 @@ import { isResult, type Replica } from "../replicas.ts";
 import type { Decision, Mode } from "./mode.ts";
 
 /** The rules of a job that has a schedule: those of its mode during a run, and no tasks between runs. */
-export function scheduled(mode: Mode): Mode {
+export function withScheduleRules(mode: Mode): Mode {
   return {
     decideAll: (view, service, replicas) =>
       mode

@@ -6,7 +6,7 @@ import { modeOf } from "../modes/mode-of.ts";
 import type { Decision } from "../modes/mode.ts";
 import { createPlanBuilder, type ServiceContext } from "../plan-builder.ts";
 import type { ChangedIds, Planner } from "../planner.ts";
-import { continueReplica, createFirstTask, remove, shutDown } from "../replica-tasks.ts";
+import { continueReplica, createFirstTask, markForRemoval, shutDown } from "../replica-tasks.ts";
 import {
   groupReplicas,
   isInCurrentRun,
@@ -65,7 +65,7 @@ export function createOrchestrator(options: OrchestratorOptions): Planner {
 }
 
 /** What to check: whole services, and single replicas of other services. */
-interface Affected {
+interface AffectedObjects {
   readonly services: Set<string>;
   /** By {@link replicaGroup}. */
   readonly replicas: Map<string, DecidedReplica>;
@@ -78,7 +78,7 @@ interface DecidedReplica {
 }
 
 /** All services, including removed ones that still have tasks. */
-function allServices(view: View): Affected {
+function allServices(view: View): AffectedObjects {
   const services = new Set<string>();
   for (const { id } of view.list("service")) services.add(id);
   for (const { serviceId } of view.list("task")) services.add(serviceId);
@@ -86,9 +86,9 @@ function allServices(view: View): Affected {
 }
 
 /** Finds the services and replicas to check. A changed task affects only its replica, unless the decision depends on the whole service. */
-function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): Affected {
+function affectedBy(view: View, changed: ChangedIds, steady: SteadyServices): AffectedObjects {
   const services = new Set<string>();
-  const replicas: Affected["replicas"] = new Map();
+  const replicas: AffectedObjects["replicas"] = new Map();
   const addSlot = (service: Service, slot: number, decision: Decision): void => {
     const replica = readReplica(view, service, { slot, nodeId: "" });
     replicas.set(replicaGroup(service.id, replica), { service, replica, decision });
@@ -172,7 +172,7 @@ function planService(context: PlanContext, id: string): void {
   if (service === undefined) {
     for (const task of tasks) {
       if (!out.hasBudgetFor({ kind: "service", id })) return;
-      remove(out, task);
+      markForRemoval(out, task);
     }
     return;
   }
@@ -226,7 +226,7 @@ function applyDecision(context: ServiceContext, replica: Replica, decision: Deci
       }
       return;
     case "remove":
-      for (const task of replica.tasks) remove(out, task);
+      for (const task of replica.tasks) markForRemoval(out, task);
   }
 }
 

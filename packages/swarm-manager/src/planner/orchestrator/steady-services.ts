@@ -9,7 +9,7 @@ import { LiveReplicas } from "./live-replicas.ts";
 import type { ChangedIds, PlannedChange } from "../planner.ts";
 import { ReplicaCounter } from "./replica-counter.ts";
 
-interface Steady {
+interface SteadyService {
   /** Number of the service's replicas. */
   readonly replicas: number;
   /** Whether their slots may be others than 1 to this number. */
@@ -39,7 +39,7 @@ const NO_SCALING: ScalingSlots = { added: [], removed: [], waiting: [] };
  * slots need a check, not all of its tasks. Later changes of its tasks are checked one by one.
  */
 export class SteadyServices {
-  readonly #services = new Map<string, Steady>();
+  readonly #services = new Map<string, SteadyService>();
   /** The live replicas of large services, by service id. */
   readonly #live = new Map<string, LiveReplicas>();
   /** The counters of large services whose replica count is not known yet. */
@@ -140,7 +140,11 @@ export class SteadyServices {
     return slots && { ...slots, waiting };
   }
 
-  #resize(id: string, known: Steady, wanted: number): Omit<ScalingSlots, "waiting"> | undefined {
+  #resize(
+    id: string,
+    known: SteadyService,
+    wanted: number,
+  ): Omit<ScalingSlots, "waiting"> | undefined {
     const live = this.#exactTable(id, known);
     const isDown = wanted < known.replicas;
     const hasGaps = isDown || known.hasGaps;
@@ -158,7 +162,7 @@ export class SteadyServices {
     return { added, removed: [] };
   }
 
-  #exactTable(id: string, { replicas }: Steady): LiveReplicas | undefined {
+  #exactTable(id: string, { replicas }: SteadyService): LiveReplicas | undefined {
     const table = this.#live.get(id);
     return table?.isExactly(replicas) === true ? table : undefined;
   }
@@ -178,6 +182,6 @@ export class SteadyServices {
   }
 }
 
-function steady(replicas: number, hasGaps: boolean): Steady {
+function steady(replicas: number, hasGaps: boolean): SteadyService {
   return { replicas, hasGaps, awaited: new Set() };
 }

@@ -77,15 +77,15 @@ export function createScheduler(): Planner {
       if (!usage.isComplete) return out.build();
       if (changed !== undefined && !mayMatter(view, changed)) return out.build();
       for (const changedNode of usage.changedNodes(changed)) evictTasks(view, out, changedNode);
-      const book = new AddressAllocator(view, nowMs, recent);
-      const context = { view, out, usage, book, failures, pins, pinWriter };
+      const allocator = new AddressAllocator(view, nowMs, recent);
+      const context = { view, out, usage, allocator, failures, pins, pinWriter };
       checkSingleTasks(
         context,
         waiting,
         changed === undefined ? Infinity : SINGLE_TASKS_PER_PLAN_MAX,
       );
       placeGroups(context, due.take(waiting.groups(), context, changed));
-      for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
+      for (const node of allocator.joinedNodes()) out.updateFirst(node.id, node);
       usage.endPlan();
       return out.build();
     },
@@ -97,14 +97,14 @@ export function createScheduler(): Planner {
       usage.update(view, changed);
       const out = createPlanBuilder(name, nowMs);
       const pins = new VolumePins(view);
-      const book = new AddressAllocator(view, nowMs, recent);
+      const allocator = new AddressAllocator(view, nowMs, recent);
       const pinWriter = new PinWriter(pins, out);
       try {
-        placeGroups({ view, out, usage, book, failures, pins, pinWriter }, groups);
+        placeGroups({ view, out, usage, allocator, failures, pins, pinWriter }, groups);
       } finally {
         usage.endPlan();
       }
-      for (const node of book.joinedNodes()) out.updateFirst(node.id, node);
+      for (const node of allocator.joinedNodes()) out.updateFirst(node.id, node);
       return withAssignments(changes, out.build().changes);
     },
   };
@@ -126,7 +126,7 @@ interface PlacementContext {
   readonly view: View;
   readonly out: PlanBuilder;
   readonly usage: UsageTable;
-  readonly book: AddressAllocator;
+  readonly allocator: AddressAllocator;
   readonly pins: VolumePins;
   readonly pinWriter: PinWriter;
   /** The recent failures of deleted tasks. */
@@ -141,11 +141,11 @@ function checkSingleTasks(context: PlacementContext, waiting: WaitingTasks, max:
     budget.use();
     waiting.checked(task);
     if (isLive(task)) placeOnOwnNode(context, task);
-    else close(out, task);
+    else markShutdown(out, task);
   }
 }
 
-function close(out: PlanBuilder, task: Task): void {
+function markShutdown(out: PlanBuilder, task: Task): void {
   const { nowMs } = out;
   const status = { state: "shutdown", timestampMs: nowMs, appliedAtMs: nowMs } as const;
   out.update(task.id, { ...task, status: { ...task.status, ...status, message: "shutdown" } });
@@ -156,8 +156,8 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
   const node = context.usage.nodeOf(task);
   if (node === undefined) return;
   const service = context.view.get("service", task.serviceId);
-  const filters = createNodeFilters(task, service, context.book);
-  if (takeOldPlace(context, task, filters)) return;
+  const filters = createNodeFilters(task, service, context.allocator);
+  if (placeOnPredecessorNode(context, task, filters)) return;
   if (!filters.passes(node) || !assign(context, task, node))
     keepWaiting(context.out, task, filters.explainNode(node));
 }
@@ -166,7 +166,11 @@ function placeOnOwnNode(context: PlacementContext, task: Task): void {
  * Assigns a successor to the node of its predecessor, which has most layers of its image. The two never run concurrently, so they
  * can have the same ports and reservations. Returns whether the node took the task.
  */
-function takeOldPlace(context: PlacementContext, task: Task, filters: NodeFilters): boolean {
+function placeOnPredecessorNode(
+  context: PlacementContext,
+  task: Task,
+  filters: NodeFilters,
+): boolean {
   const old = predecessorOf(context.view, task);
   const node = old && context.usage.nodeOf(old);
   if (old === undefined || node === undefined || old.mustMove === true) return false;
@@ -190,7 +194,7 @@ function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[])
     const sample = group.oldest();
     if (sample === undefined) continue;
     if (!budget.isLeftFor(sample)) return;
-    const unschedulable = placeGroup(context, group, { sample, room: budget });
+    const unschedulable = placeGroup(context, group, { sample, budget });
     if (unschedulable !== undefined) unschedulableGroups.push(unschedulable);
   }
   for (const { group, rejection, placed } of unschedulableGroups.sort(
@@ -208,17 +212,17 @@ function placeGroups(context: PlacementContext, groups: readonly WaitingGroup[])
 function placeGroup(
   context: PlacementContext,
   group: WaitingGroup,
-  { sample, room: budget }: { readonly sample: Task; readonly room: PlanBudget },
+  { sample, budget }: { readonly sample: Task; readonly budget: PlanBudget },
 ): UnschedulableGroup | undefined {
   const service = context.view.get("service", sample.serviceId);
-  const filters = createNodeFilters(sample, service, context.book, context.pins);
+  const filters = createNodeFilters(sample, service, context.allocator, context.pins);
   const count = Math.min(group.size, budget.left);
   const tasksOn = countStaying(context.view, group, count, context.usage.planned);
   const chooser = createChooser(context, sample, filters, { count, tasksOn });
   const placed = new Set<Task>();
   for (const task of group.oldestFirst()) {
     if (!budget.isLeftFor(task)) break;
-    if (!takeOldPlace(context, task, filters) && !placeOne(context, task, chooser)) {
+    if (!placeOnPredecessorNode(context, task, filters) && !placeOne(context, task, chooser)) {
       const rejection = filters.explainNoNode(context.usage.nodes());
       const { error } = rejection;
       // Tasks with another error get their reason when that is written.
@@ -302,7 +306,7 @@ function assign(context: PlacementContext, task: Task, usage: UsedNode): boolean
   const { node } = usage;
   const service = context.view.get("service", task.serviceId);
   const networkIds = hasOverlay(node) ? networksOf(task.spec, service) : [];
-  const addresses = context.book.take(task.id, node, networkIds);
+  const addresses = context.allocator.take(task.id, node, networkIds);
   if (addresses === undefined) return false;
   const claim = context.pinWriter.claim(task, service, node);
   const assigned: Task = {

@@ -58,7 +58,7 @@ function mergeTasks(
   for (const { replica, clean } of tracker.mixed(context.view)) {
     if (!context.out.hasBudgetFor(context.service)) return true;
     if (replica.live.length === 0 || (clean.length === 0 && phase !== "paused")) continue;
-    const keep = furthest(clean.length > 0 ? clean : replica.live);
+    const keep = mostAdvanced(clean.length > 0 ? clean : replica.live);
     const waits = oldTaskStays(context, keep, config);
     if (replica.live.length > 1) isMerging = true;
     for (const task of replica.live) {
@@ -99,7 +99,7 @@ function applyCurrentVersion({ service, out }: ServiceContext, task: Task): void
   out.update(replicaKey(task), { ...task, specVersion, spec: ownSpec });
 }
 
-function furthest(tasks: readonly Task[]): Task {
+function mostAdvanced(tasks: readonly Task[]): Task {
   return tasks.reduce((best, task) =>
     taskStateRank(task.status.state) > taskStateRank(best.status.state) ? task : best,
   );

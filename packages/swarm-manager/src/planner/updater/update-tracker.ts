@@ -76,7 +76,7 @@ export class UpdateTracker {
   }
 
   /** Switches the tracker to this version of the service if its data stay valid, and returns whether it did. They stay valid if nothing has changed, or if the update has only just begun and so has no tasks yet. */
-  follows(service: Service): boolean {
+  tryAdopt(service: Service): boolean {
     const before = this.#service;
     const hasBegun = this.phase === "idle" && phaseOf(service.updateStatus) === "updating";
     if (before !== service && !(hasBegun && hasSameSpecObject(before, service))) return false;

@@ -77,7 +77,7 @@ function refresh(trackers: Trackers, view: View, changed: ChangedIds): void {
   // Services first: what a changed task means depends on the start of the update.
   for (const id of changed.services) {
     const service = view.get("service", id);
-    if (service === undefined || trackers.get(id)?.follows(service) !== true) trackers.delete(id);
+    if (service === undefined || trackers.get(id)?.tryAdopt(service) !== true) trackers.delete(id);
   }
   if (trackers.size === 0) return;
   const refreshTask = (task: Task | undefined): void => {
@@ -156,7 +156,7 @@ function isSettled({ view, service }: ServiceContext): boolean {
 function planService(context: ServiceContext, trackers: Trackers): "settled" | undefined {
   const { view, service } = context;
   let tracker = trackers.get(service.id);
-  if (tracker?.follows(service) !== true) {
+  if (tracker?.tryAdopt(service) !== true) {
     trackers.delete(service.id);
     // A tracker reads a large service over several plans.
     const isSmall = view.countBy("task", "service", service.id) <= UPDATE_TASKS_PER_PLAN_MAX;

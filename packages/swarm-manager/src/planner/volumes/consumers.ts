@@ -3,23 +3,23 @@ import type { Service, ServiceSpec, View, Volume, VolumeUser } from "@waggle/swa
 import { getOrInsert } from "../../internal/maps.ts";
 import { isLive } from "../task-predicates.ts";
 import { keptVolumesFor } from "./own-data.ts";
-import { isPlacedByPins, pinnedVolumesOf, usersOf } from "./pins.ts";
-import { comingServices } from "./shared-volumes.ts";
+import { isPlacedByPins, pinnedVolumesOf, consumersOf } from "./pins.ts";
+import { deployingServicesByVolume } from "./shared-volumes.ts";
 
-type Planned = Pick<Service, "id" | "spec">;
+type PlannedService = Pick<Service, "id" | "spec">;
 
 /** The tasks that each service would create, by the names of their volumes. It is valid for one view. */
-type ComingUsersCache = Map<ServiceSpec, ReadonlyMap<string, readonly VolumeUser[]>>;
+type FutureConsumersCache = Map<ServiceSpec, ReadonlyMap<string, readonly VolumeUser[]>>;
 
 /** The live tasks that mount the volume, and those that its services would create: later runs, and replicas after scaling up. */
-export function allUsersOf(
+export function allConsumersOf(
   view: View,
   name: string,
-  cache: ComingUsersCache = new Map(),
+  cache: FutureConsumersCache = new Map(),
 ): VolumeUser[] {
-  const tasks = usersOf(view, name);
+  const tasks = consumersOf(view, name);
   const owner = view.byName("service", volumeNamed(view, name)?.replica?.service ?? "");
-  const services = new Set<Planned>([
+  const services = new Set<PlannedService>([
     ...view.listBy("service", "volume", name),
     ...tasks.flatMap(({ serviceId }) => view.get("service", serviceId) ?? []),
     ...(owner === undefined ? [] : [owner]),
@@ -29,16 +29,16 @@ export function allUsersOf(
   ]);
   const coming = [...services].flatMap((service) => {
     const usersByVolume = getOrInsert(cache, service.spec, () =>
-      comingUsersByVolume(view, service),
+      futureConsumersByVolume(view, service),
     );
     return usersByVolume.get(name) ?? [];
   });
   return [...tasks.filter(isLive), ...coming];
 }
 
-function comingUsersByVolume(view: View, service: Planned): Map<string, VolumeUser[]> {
+function futureConsumersByVolume(view: View, service: PlannedService): Map<string, VolumeUser[]> {
   const users = new Map<string, VolumeUser[]>();
-  for (const user of comingUsers(view, service)) {
+  for (const user of futureConsumers(view, service)) {
     const names = new Set(pinnedVolumesOf(view, user).map(({ name }) => name));
     for (const name of names) getOrInsert(users, name, () => []).push(user);
   }
@@ -46,14 +46,14 @@ function comingUsersByVolume(view: View, service: Planned): Map<string, VolumeUs
 }
 
 /** The services that mount the volume in a revision that is being deployed. */
-function* unwrittenServices(view: View, name: string): Generator<Planned> {
+function* unwrittenServices(view: View, name: string): Generator<PlannedService> {
   for (const stack of view.list("stack"))
-    for (const spec of comingServices(view, stack).get(name) ?? [])
+    for (const spec of deployingServicesByVolume(view, stack).get(name) ?? [])
       yield { id: view.byName("service", spec.name)?.id ?? "", spec };
 }
 
 /** Yields the tasks that a service would create. Slots beyond the replicas count as long as they have volumes of their own. */
-function* comingUsers(view: View, service: Planned): Generator<VolumeUser> {
+function* futureConsumers(view: View, service: PlannedService): Generator<VolumeUser> {
   const { id: serviceId, spec } = service;
   if (!isPlacedByPins(spec)) return;
   const replicas = spec.mode.type === "replicated" ? spec.mode.replicas : 1;
@@ -74,13 +74,13 @@ export function companionsOf(
   view: View,
   name: string,
   nodeId: string,
-  cache: ComingUsersCache = new Map(),
+  cache: FutureConsumersCache = new Map(),
 ): Volume[] {
   const found = new Map<string, Volume>();
   // The set grows while it is read.
   const names = new Set([name]);
   for (const each of names)
-    for (const user of allUsersOf(view, each, cache))
+    for (const user of allConsumersOf(view, each, cache))
       for (const volume of pinnedVolumesOf(view, user)) {
         if (names.has(volume.name) || (volume.move?.toNodeId ?? volume.nodeId) === nodeId) continue;
         names.add(volume.name);
@@ -90,7 +90,11 @@ export function companionsOf(
 }
 
 /** The volume and all pinned volumes and paths that shared services connect it with, by name. They are copied at one instant. */
-export function groupOf(view: View, volume: Volume, cache?: ComingUsersCache): Volume[] {
+export function consistencyGroupOf(
+  view: View,
+  volume: Volume,
+  cache?: FutureConsumersCache,
+): Volume[] {
   return [volume, ...companionsOf(view, volume.name, "", cache)].sort((a, b) =>
     a.name < b.name ? -1 : 1,
   );
@@ -101,12 +105,12 @@ export function groupOf(view: View, volume: Volume, cache?: ComingUsersCache): V
  * each group only once. Otherwise a list of the volumes of many replicas would take quadratic time.
  */
 export function createGroupNamer(view: View): (volume: Volume) => string {
-  const cache: ComingUsersCache = new Map();
+  const cache: FutureConsumersCache = new Map();
   const groupNames = new Map<string, string>();
   return (volume) => {
     const known = groupNames.get(volume.name);
     if (known !== undefined) return known;
-    const group = groupOf(view, volume, cache);
+    const group = consistencyGroupOf(view, volume, cache);
     const [first = volume] = group;
     for (const { name } of group) groupNames.set(name, first.name);
     return first.name;
@@ -114,8 +118,8 @@ export function createGroupNamer(view: View): (volume: Volume) => string {
 }
 
 /** The names of the pinned volumes that the service's spec gives to its tasks, also if it has none now. */
-export function volumesOf(view: View, service: Planned): string[] {
-  return [...comingUsers(view, service)].flatMap((user) =>
+export function volumesOf(view: View, service: PlannedService): string[] {
+  return [...futureConsumers(view, service)].flatMap((user) =>
     pinnedVolumesOf(view, user).map(({ name }) => name),
   );
 }

@@ -3,10 +3,10 @@ import { STORE_TRANSFERS_FEATURE } from "@waggle/swarm-state";
 import type { Node, StoreTransfer, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { conditionsOf, MOMENTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { pointStoresOf, receivesCopies } from "../../rules/copy-stores.ts";
-import { placeOf } from "../../rules/volume-advice.ts";
+import { nodeStateText } from "../../rules/volume-advice.ts";
 import { hasPlatform, meetsConstraints } from "../placement.ts";
 import { isAvailable } from "../task-predicates.ts";
-import { allUsersOf } from "./consumers.ts";
+import { allConsumersOf } from "./consumers.ts";
 
 /** A copy store with recovery points, and the volumes that record it. */
 export interface RecoveryPointStore {
@@ -43,7 +43,8 @@ export function isMisplaced({ node, volumes }: RecoveryPointStore): boolean {
 
 /** Why the node can neither send nor receive a copy store, with advice. */
 export function whyNoTransfer(view: View, node: Node): string | undefined {
-  if (node.status.state !== "ready") return `They are on ${placeOf(view, node.id)}. Start it.`;
+  if (node.status.state !== "ready")
+    return `They are on ${nodeStateText(view, node.id)}. Start it.`;
   if (node.description?.engine.features?.includes(STORE_TRANSFERS_FEATURE) !== true)
     return "Their node runs an earlier release, or cannot reach its Docker Engine. Update it, or start the Engine.";
   if (understoodVersion(view) < MOMENTS_SINCE)
@@ -53,26 +54,28 @@ export function whyNoTransfer(view: View, node: Node): string | undefined {
 
 /** The nodes that can take a misplaced store, best first: that of the standby, other suitable ones, and the volumes' own. */
 export function destinationsOf(view: View, { node: source, volumes }: RecoveryPointStore): Node[] {
-  const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
+  const users = volumes.flatMap(({ name }) => allConsumersOf(view, name));
   const isHome = ({ id }: Node): boolean => volumes.some(({ nodeId }) => nodeId === id);
   const isStandby = ({ id }: Node): boolean =>
     volumes.some(({ standby }) => standby?.copy?.nodeId === id);
   const isDrained = source.spec.availability === "drain";
   const wantsCopy = volumes.some(({ standby }) => standby?.settings !== undefined);
-  const able = [...view.list("node")].filter(
+  const candidates = [...view.list("node")].filter(
     (node) =>
       node.id !== source.id &&
       node.spec.availability !== "drain" &&
       whyNoTransfer(view, node) === undefined,
   );
-  const others = able.filter((node) => !isHome(node) && canHostStandby(node, { volumes, users }));
+  const others = candidates.filter(
+    (node) => !isHome(node) && canHostStandby(node, { volumes, users }),
+  );
   const standbys = others.filter(isStandby);
   // A fresh copy matters more than old points, so it gets the disk space and the network first.
   if (!isDrained && wantsCopy && standbys.length === 0) return [];
   return [
     ...standbys,
     ...others.filter((node) => !isStandby(node) && isAvailable(node)),
-    ...(isDrained ? able.filter(isHome) : []),
+    ...(isDrained ? candidates.filter(isHome) : []),
   ];
 }
 

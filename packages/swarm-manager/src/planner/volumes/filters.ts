@@ -11,8 +11,8 @@ import type { NodeFilter } from "../node-usage.ts";
 import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-predicates.ts";
 import { copiesOf, conflictingCopies, wouldReport } from "./copies.ts";
-import { isBlocked, type VolumePins } from "./pins.ts";
-import { afterRelease } from "./released.ts";
+import { isBlockedByMove, type VolumePins } from "./pins.ts";
+import { releasedVolumeFilters } from "./released.ts";
 import { sharerFilters } from "./shared-volumes.ts";
 
 /** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
@@ -29,16 +29,16 @@ export function volumeFilters(
   const names = pins.namesOf(task, service);
   const filters = [
     ...names.flatMap((name) => [
-      atHome(pins, task, name),
-      ...afterRelease(pins, task, name),
-      ...afterFormerUsers(pins, name),
+      volumeNodeFilter(pins, task, name),
+      ...releasedVolumeFilters(pins, task, name),
+      ...formerConsumerFilters(pins, name),
     ]),
-    ...externalSourcesOf(task.spec).map((name) => withExternal(pins, name)),
-    ...withSharersOfPaths(pins, task, names),
+    ...externalSourcesOf(task.spec).map((name) => externalVolumeFilter(pins, name)),
+    ...sharedPathFilters(pins, task, names),
     ...((task.keptVolumes ?? []).length > 0 ? [keepsVolumes] : []),
   ];
   const isPlaced = (name: string): boolean =>
-    pathOfPin(name) !== undefined || pins.homeOf(name).nodeIds.length > 0;
+    pathOfPin(name) !== undefined || pins.locationOf(name).nodeIds.length > 0;
   if (names.every(isPlaced)) return filters;
   const supported: NodeFilter = {
     name: "capability",
@@ -62,16 +62,16 @@ export function blockedReasonOf(
 }
 
 /** Keeps a task on its volume's node. The location is read on each call, because the first task of a plan chooses it for the others. */
-function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
-  const home = pins.homeOf(name);
-  if (isBlocked(home) || home.partialImportId !== undefined) {
+function volumeNodeFilter(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
+  const home = pins.locationOf(name);
+  if (isBlockedByMove(home) || home.partialImportId !== undefined) {
     const state =
       (home.move ? undefined : blockedReasonOf(volumeNamed(pins.view, name) ?? home)) ??
       "is moving";
-    return onNoNode(`volume ${name} ${state}`);
+    return rejectAllNodes(`volume ${name} ${state}`);
   }
   if (conflictingCopies(home.copies, task.spec) !== undefined)
-    return onNoNode(`volume ${name} has several copies`);
+    return rejectAllNodes(`volume ${name} has several copies`);
   return {
     name: "volume",
     passes: ({ node }) => pins.allows(name, node.id),
@@ -79,7 +79,7 @@ function atHome(pins: VolumePins, task: VolumeUser, name: string): NodeFilter {
   };
 }
 
-function onNoNode(reason: string): NodeFilter {
+function rejectAllNodes(reason: string): NodeFilter {
   return { name: "volume", passes: () => false, explain: () => reason };
 }
 
@@ -90,7 +90,7 @@ export function placeText(name: string): string {
 }
 
 /** Requires a node that has the external volume. A node that does not report its volumes rejects the task itself. */
-function withExternal({ view }: VolumePins, name: string): NodeFilter {
+function externalVolumeFilter({ view }: VolumePins, name: string): NodeFilter {
   const nodeIds = new Set(copiesOf(view, name).map(({ node }) => node.id));
   return {
     name: "volume",
@@ -101,12 +101,12 @@ function withExternal({ view }: VolumePins, name: string): NodeFilter {
 }
 
 /** Services of a stack that use one path get the same node, as under Compose, unless their constraints separate them. */
-function withSharersOfPaths(
+function sharedPathFilters(
   pins: VolumePins,
   task: VolumeUser,
   names: readonly string[],
 ): NodeFilter[] {
-  if (names.some((name) => pins.homeOf(name).nodeIds.length > 0)) return [];
+  if (names.some((name) => pins.locationOf(name).nodeIds.length > 0)) return [];
   const stack = task.service.labels[STACK_LABEL] ?? "";
   const nodeIds = hostPathsOf(task)
     .filter(({ name, replica }) => replica.slot === 1 && names.includes(name))
@@ -130,8 +130,8 @@ const keepsVolumes: NodeFilter = {
   details: "no support for the volumes of images: update the node",
 };
 
-function afterFormerUsers({ view }: VolumePins, name: string): NodeFilter[] {
-  const nodeIds = new Set(formerUsersOf(view, name).map(({ nodeId }) => nodeId));
+function formerConsumerFilters({ view }: VolumePins, name: string): NodeFilter[] {
+  const nodeIds = new Set(formerConsumersOf(view, name).map(({ nodeId }) => nodeId));
   if (nodeIds.size === 0) return [];
   const explain = (): string => `an earlier task still uses volume ${name}`;
   return [{ name: "volume", passes: ({ node }) => !nodeIds.has(node.id), explain }];
@@ -141,7 +141,7 @@ function afterFormerUsers({ view }: VolumePins, name: string): NodeFilter[] {
  * Tasks that may still write to the volume although the orchestrator does not wait for them: their service was removed,
  * or their node was down. A new task must not share the data with them.
  */
-export function formerUsersOf(view: View, name: string): Task[] {
+export function formerConsumersOf(view: View, name: string): Task[] {
   return [...view.listBy("task", "volume", name)].filter((task) =>
     view.get("service", task.serviceId) === undefined
       ? mayStillRun(view, task)

@@ -15,7 +15,7 @@ import type { ChangedIds } from "../planner.ts";
 import { isLive, wasAssigned } from "../task-predicates.ts";
 import { keepsOwnData } from "./own-data.ts";
 import { ownershipOf } from "./ownership.ts";
-import { isBlocked, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
+import { isBlockedByMove, type Pin, ranAtMs, type VolumePins } from "./pins.ts";
 
 /** The volume pins that a task's assignment relies on or creates. */
 export interface VolumeClaim {
@@ -62,15 +62,15 @@ export class PinWriter {
     const names = pins.namesOf(task, service);
     const external = externalSourcesOf(task.spec);
     if (names.length + external.length === 0) return undefined;
-    const pinned = names.filter((name) => pins.homeOf(name).isPinned);
-    const created = names.filter((name) => pins.homeOf(name).isCreated);
+    const pinned = names.filter((name) => pins.locationOf(name).isPinned);
+    const created = names.filter((name) => pins.locationOf(name).isCreated);
     const required = [...new Set([...created, ...external])].filter(isVolumeName);
     return {
       required: required.length > 0 ? required : undefined,
       holds: (view) =>
         pinned.every((name) => {
           const volume = volumeNamed(view, name);
-          return volume?.nodeId === nodeId && !isBlocked(volume);
+          return volume?.nodeId === nodeId && !isBlockedByMove(volume);
         }),
       write: () => {
         for (const name of names)
@@ -88,9 +88,9 @@ export class PinWriter {
     const service = pins.view.get("service", stored.serviceId);
     const task = this.#adoptVolumes(stored, service);
     for (const name of pins.namesOf(task, service)) {
-      const { nodeIds, isPinned, isCreated, move } = pins.homeOf(name);
+      const { nodeIds, isPinned, isCreated, move } = pins.locationOf(name);
       const [nodeId] = nodeIds;
-      if (nodeId === undefined || isBlocked({ move }) || pins.isPlanned(name)) continue;
+      if (nodeId === undefined || isBlockedByMove({ move }) || pins.isPlanned(name)) continue;
       const { sinceMs = this.#out.nowMs } = volumeNamed(pins.view, name) ?? {};
       const isNews = !isCreated && task.nodeId === nodeId && (ranAtMs(task) ?? -1) >= sinceMs;
       if (!isPinned || isNews)

@@ -47,12 +47,13 @@ export function pinnedVolumesOf(view: View, task: VolumeUser): readonly Volume[]
   return names
     .flatMap((name) => volumeNamed(view, name) ?? [])
     .filter(
-      (volume) => holds(view, volume) || (volume.move ?? volume.partialImportId) !== undefined,
+      (volume) =>
+        isPinBinding(view, volume) || (volume.move ?? volume.partialImportId) !== undefined,
     );
 }
 
 /** The tasks that obey the pin of this volume, including ended ones. */
-export function usersOf(view: View, name: string): readonly Task[] {
+export function consumersOf(view: View, name: string): readonly Task[] {
   return [...view.listBy("task", "volume", name)].filter((task) =>
     followsPins(view.get("service", task.serviceId)),
   );
@@ -65,7 +66,7 @@ export function ranAtMs({ runningSinceMs, status }: Task): number | undefined {
 }
 
 /** Whether a move keeps the volume's tasks from starting. */
-export function isBlocked({ move }: Pick<Volume, "move">): boolean {
+export function isBlockedByMove({ move }: Pick<Volume, "move">): boolean {
   return move !== undefined && move.isEarly !== true;
 }
 
@@ -92,13 +93,13 @@ export class VolumePins {
     this.view = view;
   }
 
-  homeOf(name: string): VolumeLocation {
-    return getOrInsert(this.#homes, name, () => readHome(this.view, name));
+  locationOf(name: string): VolumeLocation {
+    return getOrInsert(this.#homes, name, () => readLocation(this.view, name));
   }
 
   /** Whether a task on this node would have the volume's data, or there are none to stay with. */
   allows(name: string, nodeId: string): boolean {
-    const { nodeIds, copies } = this.homeOf(name);
+    const { nodeIds, copies } = this.locationOf(name);
     if (copies !== undefined) return copies.some(({ node }) => node.id === nodeId);
     return nodeIds.length !== 1 || nodeIds[0] === nodeId;
   }
@@ -124,7 +125,7 @@ export class VolumePins {
         pathOfPin(name) !== undefined || task.keptVolumes?.some((each) => each.name === name);
       const wants = isOwn === true ? keepsOwn : wantsVolumes;
       if (!wants && !this.#homes.has(name) && !volumeNamed(this.view, name)) return false;
-      const { isPinned, move, partialImportId, nodeIds } = this.homeOf(name);
+      const { isPinned, move, partialImportId, nodeIds } = this.locationOf(name);
       return isPinned || (move ?? partialImportId) !== undefined || (wants && nodeIds.length <= 1);
     });
   }
@@ -140,37 +141,37 @@ export class VolumePins {
         return other?.slot === 1 && pathsOverlap(path, otherPath);
       },
     );
-    return [...new Set(sharers.flatMap(({ name }) => this.homeOf(name).nodeIds))];
+    return [...new Set(sharers.flatMap(({ name }) => this.locationOf(name).nodeIds))];
   }
 }
 
-function readHome(view: View, name: string): VolumeLocation {
+function readLocation(view: View, name: string): VolumeLocation {
   const volume = volumeNamed(view, name);
   const { nodeId = "", isCreated = false, sinceMs = 0, move, partialImportId } = volume ?? {};
-  if (volume !== undefined && holds(view, volume))
+  if (volume !== undefined && isPinBinding(view, volume))
     return { nodeIds: [nodeId], isCreated, isPinned: true, move, partialImportId };
-  const users = usersOf(view, name).filter(wasAssigned);
+  const users = consumersOf(view, name).filter(wasAssigned);
   const ran = users.filter((task) => (ranAtMs(task) ?? -1) >= sinceMs);
   // A job may have run beside an empty volume. What counts is where the long-running services wrote.
-  const telling = [
+  const decisiveTasks = [
     ran.filter((task) => task.jobIteration === undefined && task.desiredState !== "remove"),
     ran,
     users.filter((task) => isLive(task) && !hasEnded(task)),
   ].find((tasks) => tasks.length > 0);
   const home = { isPinned: false, move, partialImportId };
-  if (telling !== undefined)
-    return { ...home, nodeIds: lastNodesOf(telling), isCreated: ran.length > 0 };
+  if (decisiveTasks !== undefined)
+    return { ...home, nodeIds: lastNodesOf(decisiveTasks), isCreated: ran.length > 0 };
   const copies = currentCopiesOf(view, name, volume);
   if (copies.length > 1) return { ...home, nodeIds: [], isCreated: true, copies };
   return { ...home, nodeIds: copies.map(({ node }) => node.id), isCreated: copies.length > 0 };
 }
 
 /** Whether a pin is binding. One with data or a move always is. One without data is binding only while a live task uses it, or if it is for a named volume that no other node has. */
-function holds(view: View, volume: Volume): boolean {
+function isPinBinding(view: View, volume: Volume): boolean {
   const { name, nodeId, isCreated, move, replica } = volume;
   if (nodeId === "" || isCreated || move !== undefined) return nodeId !== "";
   const isUsed = (task: Task): boolean => task.nodeId === nodeId && isLive(task) && !hasEnded(task);
-  if (usersOf(view, name).some(isUsed)) return true;
+  if (consumersOf(view, name).some(isUsed)) return true;
   return (
     replica === undefined &&
     currentCopiesOf(view, name, volume).every(({ node }) => node.id === nodeId)

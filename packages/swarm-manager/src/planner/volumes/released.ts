@@ -14,7 +14,7 @@ interface LeftCopies {
 
 /** Finds the copies left on former nodes. Returns `undefined` unless the volume was released, has no new node yet, and a former node still has it. */
 export function leftCopiesOf(pins: VolumePins, name: string): LeftCopies | undefined {
-  const { nodeIds, copies } = pins.homeOf(name);
+  const { nodeIds, copies } = pins.locationOf(name);
   return nodeIds.length > 0 || copies !== undefined ? undefined : formerCopiesOf(pins.view, name);
 }
 
@@ -33,7 +33,11 @@ function formerCopiesOf(view: View, name: string): LeftCopies | undefined {
  * Filters nodes after a volume's release. The next task of a released volume goes to the data that were in use last, if it can run there. Otherwise it starts empty,
  * as the release allows. It never gets an older copy by chance, because that would look like the right data.
  */
-export function afterRelease(pins: VolumePins, task: VolumeUser, name: string): NodeFilter[] {
+export function releasedVolumeFilters(
+  pins: VolumePins,
+  task: VolumeUser,
+  name: string,
+): NodeFilter[] {
   const left = leftCopiesOf(pins, name);
   if (left === undefined) return [];
   const { latest, olderNodeIds } = left;

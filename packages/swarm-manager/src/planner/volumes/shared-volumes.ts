@@ -14,9 +14,12 @@ const explain = (nodes: string): string => `other users of its volume do not fit
 /** Node filters for shared volumes. The first task of a volume chooses the node for all services that share it, directly or through other volumes. */
 export function sharerFilters(pins: VolumePins, task: VolumeUser): NodeFilter[] {
   const { view } = pins;
-  const isNew = (name: string): boolean => pins.homeOf(name).nodeIds.length === 0;
+  const isNew = (name: string): boolean => pins.locationOf(name).nodeIds.length === 0;
   const sources = new Set(localSourcesOf(task.spec).filter(isNew));
-  const coming = comingServices(view, view.byName("stack", task.service.labels[STACK_LABEL] ?? ""));
+  const coming = deployingServicesByVolume(
+    view,
+    view.byName("stack", task.service.labels[STACK_LABEL] ?? ""),
+  );
   const specs = new Map([[task.service.name, task.spec]]);
   const filters: NodeFilter[] = [];
   // The set grows while it is read.
@@ -61,7 +64,7 @@ type UsersByVolume = ReadonlyMap<string, readonly ServiceSpec[]>;
 const usersInRevision = new WeakMap<Revision, UsersByVolume>();
 
 /** The services of the revision being deployed, by the volumes that they mount. A deployment writes its services one after the other, so some do not exist yet. */
-export function comingServices(view: View, stack: Stack | undefined): UsersByVolume {
+export function deployingServicesByVolume(view: View, stack: Stack | undefined): UsersByVolume {
   const deployment = stack?.deployment;
   const revision =
     deployment?.state === "deploying" ? view.get("revision", deployment.revisionId) : undefined;

@@ -61,7 +61,11 @@ export interface RouteOwner {
 }
 
 /** The other services that have a route for the host name, or with `*` any route. */
-export function otherRouted(view: View, host: string, { serviceId, stack }: RouteOwner): Service[] {
+export function otherRoutedServices(
+  view: View,
+  host: string,
+  { serviceId, stack }: RouteOwner,
+): Service[] {
   return [...view.listBy("service", "host", host)].filter(
     ({ id, spec }) =>
       id !== serviceId && (stack === undefined || spec.labels[STACK_LABEL] !== stack),
@@ -79,18 +83,18 @@ export function addedRoutes(view: View, routes: readonly Route[], id: string): r
  * Checks new and changed routes against those of other services. Call it in the transaction that writes the service.
  * @throws ControlError `already-exists`, `invalid-argument`, `failed-precondition`
  */
-export function validateRoutesFree(view: View, routes: readonly Route[], holder: RouteOwner): void {
-  const added = addedRoutes(view, routes, holder.serviceId);
+export function validateRoutesFree(view: View, routes: readonly Route[], owner: RouteOwner): void {
+  const added = addedRoutes(view, routes, owner.serviceId);
   if (added.length === 0) return;
   for (const route of added) {
-    const claims = otherRouted(view, route.host, holder).flatMap((service) =>
+    const claims = otherRoutedServices(view, route.host, owner).flatMap((service) =>
       routesOf(service)
         .filter(({ host }) => host === route.host)
         .map((other): Claim => [other, service.spec.name]),
     );
     refuseConflict(route, claims);
   }
-  const others = otherRouted(view, "*", { serviceId: holder.serviceId });
+  const others = otherRoutedServices(view, "*", { serviceId: owner.serviceId });
   if (others.reduce((sum, each) => sum + routesOf(each).length, routes.length) > ROUTES_MAX)
     throw precondition(`a swarm can have ${ROUTES_MAX} routes. Nothing was changed.`);
 }

@@ -13,7 +13,7 @@ export function isPrivateName(host: string): boolean {
 const hostsOfRoutes = new WeakMap<readonly Route[], ReadonlySet<string>>();
 
 /** The names for which a service needs automatic certificates. */
-export function hostsOf(service: Service): ReadonlySet<string> {
+export function certificateHostsOf(service: Service): ReadonlySet<string> {
   const routes = routesOf(service);
   const hosts =
     hostsOfRoutes.get(routes) ?? new Set(routes.filter(needsCertificate).map(({ host }) => host));
@@ -22,9 +22,9 @@ export function hostsOf(service: Service): ReadonlySet<string> {
 }
 
 /** Whether a route needs an automatic certificate for the name. */
-export function isNeeded(view: View, host: string): boolean {
+export function isCertificateNeeded(view: View, host: string): boolean {
   for (const service of view.listBy("service", "host", host))
-    if (hostsOf(service).has(host)) return true;
+    if (certificateHostsOf(service).has(host)) return true;
   return false;
 }
 
@@ -32,6 +32,6 @@ export function isNeeded(view: View, host: string): boolean {
 export function allHosts(view: View): Set<string> {
   const hosts = new Set(Array.from(view.list("certificate"), ({ name }) => name));
   for (const service of view.listBy("service", "host", "*"))
-    for (const host of hostsOf(service)) hosts.add(host);
+    for (const host of certificateHostsOf(service)) hosts.add(host);
   return hosts;
 }

@@ -1,7 +1,7 @@
 import { certificateOf, clusterOf, issuersOf, routesOf } from "@waggle/swarm-state";
 import type { Change, Route, Service, Site, SiteRoute, View } from "@waggle/swarm-state";
 import { deepEqual } from "../../internal/deep-equal.ts";
-import { isNeeded, isPrivateName } from "./certificate-names.ts";
+import { isCertificateNeeded, isPrivateName } from "./certificate-names.ts";
 import { expectsTask, holdMsOf, isWantedOrMoving } from "./hold.ts";
 import { ownCertificate, textOf } from "./secrets.ts";
 
@@ -109,7 +109,7 @@ export function describeSite(view: View, host: string): Site | undefined {
     isIssued: (pair !== undefined && own === undefined) || undefined,
     thumbprint: issuersOf(view)?.acme?.thumbprint,
     proxies: clusterOf(view)?.spec.trustedProxies,
-    passesChallenges: isPrivateName(host) || !isNeeded(view, host) || undefined,
+    passesChallenges: isPrivateName(host) || !isCertificateNeeded(view, host) || undefined,
   });
 }
 

@@ -3,7 +3,7 @@ import { routePortsOf } from "@waggle/swarm-state/internal";
 import { precondition } from "../../errors.ts";
 import {
   addedRoutes,
-  otherRouted,
+  otherRoutedServices,
   resolveRoutes,
   type RouteOwner,
   validateRoutesFree,
@@ -11,19 +11,18 @@ import {
 import { validateRouteSecrets } from "./secrets.ts";
 
 /** Checks what a spec changes for routes. Call it in the transaction that writes the service. @throws ControlError */
-export function validateRoutes(view: View, spec: ServiceSpec, holder: RouteOwner): void {
+export function validateRoutes(view: View, spec: ServiceSpec, owner: RouteOwner): void {
   const routes = resolveRoutes(view, spec);
-  validateRoutesFree(view, routes, holder);
-  for (const route of addedRoutes(view, routes, holder.serviceId))
-    validateRouteSecrets(view, route);
-  validateRoutePortsKept(view, spec, holder);
+  validateRoutesFree(view, routes, owner);
+  for (const route of addedRoutes(view, routes, owner.serviceId)) validateRouteSecrets(view, route);
+  validateRoutePortsKept(view, spec, owner);
 }
 
 /** Rejects published ports that routes need. Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
-function validateRoutePortsKept(view: View, spec: ServiceSpec, holder: RouteOwner): void {
-  const before = publishedBy(view.get("service", holder.serviceId)?.spec);
+function validateRoutePortsKept(view: View, spec: ServiceSpec, owner: RouteOwner): void {
+  const before = publishedBy(view.get("service", owner.serviceId)?.spec);
   const added = publishedBy(spec).filter((port) => !before.includes(port));
-  const [routed] = added.length === 0 ? [] : otherRouted(view, "*", holder);
+  const [routed] = added.length === 0 ? [] : otherRoutedServices(view, "*", owner);
   if (routed === undefined) return;
   for (const node of view.list("node")) {
     const ports = routePortsOf(node);

@@ -1,7 +1,7 @@
 import { SCHEDULE_LABEL } from "@waggle/swarm-state";
 import type { Annotations, RestartPolicy, ScheduleSpec, ServiceSpec } from "@waggle/swarm-state";
 import { invalid } from "../../errors.ts";
-import { durationMsOf } from "../durations.ts";
+import { parseDurationMs } from "../durations.ts";
 import {
   CLOCK_CHECK_MS,
   DEFAULT_DEADLINE_MS,
@@ -81,7 +81,7 @@ function choice<const Word extends string>(
 function duration(labels: Labels, setting: Setting, leastMs: number): number | undefined {
   const value = labels[labelOf(setting)];
   if (value === undefined) return undefined;
-  const ms = durationMsOf(value);
+  const ms = parseDurationMs(value);
   if (ms >= leastMs && ms <= SCHEDULE_DURATION_MS_MAX) return ms;
   throw invalid(
     `the label ${labelOf(setting)} needs a duration from ${leastMs / 1_000}s to 365d, such as 1h30m`,

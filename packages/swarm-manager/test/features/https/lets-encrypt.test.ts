@@ -76,7 +76,7 @@ describe("an order", () => {
   test("is kept while a CAA record forbids it, so the renewal keeps `replaces`", async () => {
     const { clock, issuer, api, served, describe: view, fail } = await withShop();
     await clock.advance(MINUTE);
-    const present = JSON.stringify(served(SHOP));
+    const current = JSON.stringify(served(SHOP));
     fail("advance", acmeError("refused", "forbidden", { type: "caa", status: 403 }), 2);
     let requests = 0;
     issuer.after = (call) => {
@@ -87,7 +87,7 @@ describe("an order", () => {
     expect(view(SHOP).problem?.cause).toBe("refused");
     await clock.advance(3 * MINUTE);
     expect(requests).toBe(1);
-    expect(issuer.orders.slice(1)).toMatchObject([{ status: "valid", replaces: present }]);
+    expect(issuer.orders.slice(1)).toMatchObject([{ status: "valid", replaces: current }]);
   });
 });
 

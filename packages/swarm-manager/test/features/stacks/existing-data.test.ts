@@ -2,7 +2,7 @@ import type { Volume } from "@waggle/swarm-state";
 import { volumeId } from "@waggle/swarm-state/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import type { StackSpec } from "../../../src/index.ts";
-import { advance } from "../../../src/features/stacks/advance.ts";
+import { advanceDeployment } from "../../../src/features/stacks/advance.ts";
 import { setNode } from "../../../src/features/volumes/writes.ts";
 import { idOf } from "../../support/samples.ts";
 import { app, named, on, StagedData } from "./staged-data.ts";
@@ -219,7 +219,10 @@ test("a task that has waited long for a move gets time for the scheduler when th
   });
   // The leader looks at the deployment before the scheduler has run.
   fork.update((tx) =>
-    advance(tx, tx.byName("stack", "shop")!, { newId: () => idOf("new"), graceUntilMs: 0 }),
+    advanceDeployment(tx, tx.byName("stack", "shop")!, {
+      newId: () => idOf("new"),
+      graceUntilMs: 0,
+    }),
   );
   expect(task?.status.state).toBe("pending");
   expect(fork.view().byName("stack", "shop")).toMatchObject({

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { differences } from "../../../src/features/stacks/spec-diff.ts";
+import { describeSpecChanges } from "../../../src/features/stacks/spec-diff.ts";
 import { service, stack, StagedStack } from "./staged-stack.ts";
 
 const mounts = [{ type: "volume", source: "data", target: "/data", readOnly: false }] as const;
@@ -37,7 +37,7 @@ test("the plan names images without their digests", async () => {
         labels: { ...labelsOf(image), "waggle-build-inputs": image },
       }),
     );
-    return differences(run.swarm.store.view(), a!, b!);
+    return describeSpecChanges(run.swarm.store.view(), a!, b!);
   };
   const [a, b] = ["a", "b"].map((digit) => `@sha256:${digit.repeat(64)}`);
   expect(detailsOf(`db:1${a}`, `db:2${b}`)).toEqual(["image db:1 → db:2"]);

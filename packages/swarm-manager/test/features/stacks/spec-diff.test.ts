@@ -1,6 +1,6 @@
 import type { Mount, PortConfig, View } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { differences } from "../../../src/features/stacks/spec-diff.ts";
+import { describeSpecChanges } from "../../../src/features/stacks/spec-diff.ts";
 import { routeLabels } from "../routes/support.ts";
 import { named, on } from "./staged-data.ts";
 import { after, restart, service, using } from "./staged-stack.ts";
@@ -9,7 +9,7 @@ type Parts = NonNullable<Parameters<typeof service>[2]>;
 
 const view = { byName: () => undefined } as unknown as View;
 const between = (a: Parts, b: Parts) =>
-  differences(view, service("web", "1", a), service("web", "1", b)).join("; ");
+  describeSpecChanges(view, service("web", "1", a), service("web", "1", b)).join("; ");
 
 const inside = (container: NonNullable<Parts["container"]>): Parts => ({ container });
 const route = (keys: Record<string, string> = {}) => ({

@@ -12,11 +12,11 @@ test.each([
     spec: defaultTaskSpec({ image }),
     status: { state: "starting", message },
   };
-  const survey: Partial<TaskSummary> = {
+  const summary: Partial<TaskSummary> = {
     wanted: 1,
     completed: 0,
     running: [],
     starting: [task as Task],
   };
-  expect(hasReached(survey as TaskSummary, "started")).toBe(hasStarted);
+  expect(hasReached(summary as TaskSummary, "started")).toBe(hasStarted);
 });

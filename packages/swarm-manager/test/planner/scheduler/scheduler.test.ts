@@ -487,8 +487,8 @@ describe("spread", () => {
           return [...sums.values()];
         };
         const perNode = counts((at) => `n${at}`);
-        const room = limit === 0 ? Infinity : limit * labels.length;
-        expect(perNode.reduce((sum, n) => sum + n, 0)).toBe(Math.min(count, room));
+        const capacity = limit === 0 ? Infinity : limit * labels.length;
+        expect(perNode.reduce((sum, n) => sum + n, 0)).toBe(Math.min(count, capacity));
         if (limit > 0) expect(Math.max(...perNode)).toBeLessThanOrEqual(limit);
         const levels = limit > 0 ? [] : counts((at) => (spreads ? (labels[at] ?? "") : `n${at}`));
         if (levels.length > 0)

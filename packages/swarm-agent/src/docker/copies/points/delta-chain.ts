@@ -8,7 +8,7 @@ import { readCopyStatus } from "../copy-status.ts";
 
 const POINTS_FOLDER = "points";
 /** An empty marker file. Its modification time records when recovery points were last evicted. */
-const GAVE_UP_FILE = "gave-up";
+const EVICTION_MARKER_FILE = "gave-up";
 /** Suffix of the empty file that marks a delta as damaged. */
 const DAMAGED = ".damaged";
 
@@ -41,7 +41,7 @@ export class DeltaChain {
     let later = await readSummary(join(this.#storeFolder, "manifest"));
     while (later !== undefined && !links.has(later.id)) {
       const path = this.pathFrom(later);
-      const [summary, stats] = await Promise.all([readSummary(path), statOf(path)]);
+      const [summary, stats] = await Promise.all([readSummary(path), statIfExists(path)]);
       if (summary !== undefined) links.set(later.id, { summary, path, bytes: stats?.size ?? 0 });
       later = summary;
     }
@@ -55,15 +55,15 @@ export class DeltaChain {
     if (latest === undefined) return undefined;
     // Earlier releases wrote no time.
     const { atMs = (await stat(manifest)).mtimeMs } = latest;
-    const note = await readCopyStatus(this.#storeFolder, latest.id);
-    const points = [pointOf({ ...latest, atMs }, latest.bytes, note?.damage)];
+    const status = await readCopyStatus(this.#storeFolder, latest.id);
+    const points = [pointOf({ ...latest, atMs }, latest.bytes, status?.damage)];
     let damage: string | undefined;
     for (const { summary, path, bytes } of await this.links()) {
       if (await this.isDamaged({ path })) damage = "some of its blocks may be damaged";
       // A copy may have been committed since the first read.
       if (summary.id !== latest.id) points.push(pointOf(summary, bytes, damage));
     }
-    const gaveUpAtMs = (await statOf(join(this.folder, GAVE_UP_FILE)))?.mtimeMs;
+    const gaveUpAtMs = (await statIfExists(join(this.folder, EVICTION_MARKER_FILE)))?.mtimeMs;
     const names = latest.volumes.map(({ name }) => name);
     return { names, changedAtMs: latest.changedAtMs, points: points.reverse(), gaveUpAtMs };
   }
@@ -92,7 +92,7 @@ export class DeltaChain {
 
   /** Records that recovery points were evicted. Best effort: the disk may still be full, and a copy store without points lacks the folder. */
   async recordEviction(): Promise<void> {
-    await writeFile(join(this.folder, GAVE_UP_FILE), "").catch(
+    await writeFile(join(this.folder, EVICTION_MARKER_FILE), "").catch(
       ignoreCodes("ENOSPC", "EDQUOT", "ENOENT"),
     );
   }
@@ -104,7 +104,7 @@ export class DeltaChain {
     if ((await readSummary(join(this.#storeFolder, "manifest"))) === undefined) return;
     const used = new Set((await this.links()).map(({ path }) => basename(path)));
     for (const name of names)
-      if (name !== GAVE_UP_FILE && !used.has(basename(name, DAMAGED)))
+      if (name !== EVICTION_MARKER_FILE && !used.has(basename(name, DAMAGED)))
         await rm(join(this.folder, name), { force: true });
   }
 }
@@ -123,6 +123,6 @@ function hashOf(text: string): string {
   return createHash("sha256").update(text).digest("hex");
 }
 
-function statOf(path: string) {
+function statIfExists(path: string) {
   return stat(path).catch(ignoreMissing);
 }

@@ -5,8 +5,8 @@ import type { FileRecord, Manifest, CopySummary } from "../manifest.ts";
 import {
   type BlocksRecord,
   type CopyRecord,
-  compressed,
-  decompressed,
+  compressRecords,
+  decompressRecords,
   readRecords,
   writeRecords,
 } from "../records.ts";
@@ -52,7 +52,7 @@ export async function writeDelta(
   }
   async function* frames(): AsyncGenerator<CopySummary | Frame> {
     yield summary;
-    for await (const data of compressed(records(), COPY_POINT_QUALITY))
+    for await (const data of compressRecords(records(), COPY_POINT_QUALITY))
       yield { data, sum: checksumOf(data) };
     yield {};
   }
@@ -63,7 +63,7 @@ export async function writeDelta(
 export async function readDeltaMetadata(path: string): Promise<DeltaMetadata> {
   const files: EarlierFile[] = [];
   const entries: EntryRecord[] = [];
-  for await (const record of decompressed<DeltaRecord>(checkedFrames(path))) {
+  for await (const record of decompressRecords<DeltaRecord>(checkedFrames(path))) {
     if (record.type === "file") files.push(record);
     else if (record.type === "entry") entries.push(record);
     else break;
@@ -72,7 +72,7 @@ export async function readDeltaMetadata(path: string): Promise<DeltaMetadata> {
 }
 
 export async function* readBlocks(path: string): AsyncGenerator<BlocksRecord> {
-  for await (const record of decompressed<DeltaRecord>(checkedFrames(path)))
+  for await (const record of decompressRecords<DeltaRecord>(checkedFrames(path)))
     if (record.type === "blocks") yield record;
 }
 

@@ -16,14 +16,14 @@ import { findStack, membersOf } from "../../../rules/stack-members.ts";
 import { namedNode } from "../../../rules/format.ts";
 import { isReplaced } from "../earlier-jobs.ts";
 import type { Rollout } from "../rollout.ts";
-import { update, type WriteContext } from "../write-service.ts";
+import { updateStackService, type WriteContext } from "../write-service.ts";
 
 /**
  * Stops the services that the rollback changes, scheduled runs and one-off commands. It also removes the jobs that have
  * run since the point, so that the next deployment runs them again. Returns the ids of the services whose tasks must end.
  */
-export function stopWriters(writing: WriteContext, pointAtMs: number): string[] {
-  const { tx, rollout } = writing;
+export function stopWriters(context: WriteContext, pointAtMs: number): string[] {
+  const { tx, rollout } = context;
   const writers = membersOf(tx, "service", rollout.name).filter((service) => {
     if (isInterrupted(tx, service)) return true;
     if (runsImmediately(service.spec))
@@ -33,7 +33,10 @@ export function stopWriters(writing: WriteContext, pointAtMs: number): string[] 
   for (const service of writers) {
     const { spec } = service;
     if (spec.mode.type !== "replicated" || runsImmediately(spec)) remove(tx, rollout, service);
-    else update(writing, service, { spec: { ...spec, mode: { ...spec.mode, replicas: 0 } } });
+    else
+      updateStackService(context, service, {
+        spec: { ...spec, mode: { ...spec.mode, replicas: 0 } },
+      });
   }
   return [...new Set([...writers.map(({ id }) => id), ...removedServices(tx, rollout.name)])];
 }

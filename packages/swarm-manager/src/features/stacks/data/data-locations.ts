@@ -32,31 +32,31 @@ export interface DataLocation {
 
 /** The volumes and host paths of a revision, in the order of its services. The volumes of an image are known once a task has had them. */
 export function dataLocationsOf(view: View, { services }: RevisionSpec): DataLocation[] {
-  const places = new Map<string, DataLocation>();
+  const locations = new Map<string, DataLocation>();
   for (const { spec } of services)
     for (const replica of replicasOf(view, spec))
-      for (const place of placesOfReplica(view, replica)) {
-        const known = places.get(place.name);
+      for (const place of locationsOfReplica(view, replica)) {
+        const known = locations.get(place.name);
         if (known?.users.some(({ service }) => service.name === spec.name) === true) continue;
-        places.set(place.name, {
+        locations.set(place.name, {
           ...place,
           getsPin: place.getsPin || known?.getsPin === true,
           users: known === undefined ? place.users : [...known.users, replica],
         });
       }
-  return [...places.values()];
+  return [...locations.values()];
 }
 
-function placesOfReplica(view: View, replica: PlannedReplica): DataLocation[] {
+function locationsOfReplica(view: View, replica: PlannedReplica): DataLocation[] {
   const { service: spec } = replica;
-  const follows = isPlacedByPins(spec);
+  const followsPins = isPlacedByPins(spec);
   const external = externalSourcesOf(spec.task);
   const kept = (replica.keptVolumes ?? []).map(({ name }) => name);
   const users = [replica] as const;
   const volumes = [...new Set([...localVolumesOf(replica), ...external])].map(
     (name): DataLocation => {
       const isKept = kept.includes(name);
-      const getsPin = follows && (isKept || wantsPins(view, { spec }));
+      const getsPin = followsPins && (isKept || wantsPins(view, { spec }));
       return {
         name,
         kind: isKept ? "image" : "volume",
@@ -66,7 +66,7 @@ function placesOfReplica(view: View, replica: PlannedReplica): DataLocation[] {
       };
     },
   );
-  const getsPin = follows && understoodVersion(view) >= OWN_DATA_SINCE;
+  const getsPin = followsPins && understoodVersion(view) >= OWN_DATA_SINCE;
   const paths = hostPathsOf(replica).map((path): DataLocation => ({
     name: path.name,
     kind: "path",

@@ -10,7 +10,7 @@ import {
   type MeasureContext,
   bytesOf,
   isEmpty,
-  measure,
+  measureData,
 } from "../../volumes/measure.ts";
 import type { StackData } from "../api.ts";
 import { unknownNodesText } from "./locate.ts";
@@ -38,13 +38,13 @@ export async function describeData(
 ): Promise<DataSection> {
   const [homesBefore, homes] = [new VolumePins(before), new VolumePins(after)];
   const isBound = (name: string): boolean =>
-    homesBefore.homeOf(name).nodeIds.length > 0 || found.pins.some((pin) => pin.name === name);
+    homesBefore.locationOf(name).nodeIds.length > 0 || found.pins.some((pin) => pin.name === name);
   const places = dataLocationsOf(after, content).map((place) => {
-    const { nodeIds } = homes.homeOf(place.name);
+    const { nodeIds } = homes.locationOf(place.name);
     const nodeId = place.getsPin && nodeIds.length === 1 ? nodeIds[0] : undefined;
     return { ...place, nodeId };
   });
-  const answers = await measure(
+  const answers = await measureData(
     context,
     places.flatMap(({ name, path, nodeId = "" }) => {
       const node = after.get("node", nodeId);
@@ -58,7 +58,7 @@ export async function describeData(
     const { name, kind, path, users, nodeId } = place;
     const answer = byName.get(name) ?? "unknown";
     const copies = copiesOf(before, name);
-    const wasCreated = homesBefore.homeOf(name).isCreated;
+    const wasCreated = homesBefore.locationOf(name).isCreated;
     const isHere = copies.some(({ node }) => nodeId === undefined || node.id === nodeId);
     const isNew = !wasCreated && !isHere && typeof answer !== "object";
     const startsEmpty = path === undefined ? isNew : !wasCreated && isEmpty(answer);

@@ -10,9 +10,9 @@ import { isPlacedByPins, type Pin, VolumePins } from "../../../planner/volumes/p
 import { NAMED_NODES_MAX } from "../../../rules/limits.ts";
 import { changeText } from "../../../rules/newer-copies.ts";
 import { howToColocate } from "../../../rules/volume-advice.ts";
-import { firstFew, namedNode, nodeNames, sizeText } from "../../../rules/format.ts";
+import { abbreviateList, namedNode, nodeNames, sizeText } from "../../../rules/format.ts";
 import type { HistoryContext } from "../../volumes/history.ts";
-import { type MeasureResult, bytesOf, isEmpty, measure } from "../../volumes/measure.ts";
+import { type MeasureResult, bytesOf, isEmpty, measureData } from "../../volumes/measure.ts";
 import { requireNoUntrackedCopy } from "./untracked-copies.ts";
 import { type DataLocation, dataLocationsOf, type PlannedReplica } from "./data-locations.ts";
 
@@ -22,7 +22,7 @@ export interface LocatedData {
   readonly warnings: readonly string[];
 }
 
-interface Finding {
+interface NodeMeasurement {
   readonly node: Node;
   readonly answer: MeasureResult;
 }
@@ -41,22 +41,22 @@ export async function locateData(
   const places = dataLocationsOf(view, content);
   await requireNoUntrackedCopy(context, view, places);
   for (const place of places) if (place.isExternal) requireExternal(homes, place);
-  const questions = places.flatMap((place) =>
-    nodesToAsk(homes, place).map((node) => ({
+  const queries = places.flatMap((place) =>
+    nodesToQuery(homes, place).map((node) => ({
       node,
       of: place,
       place: place.path?.path ?? place.name,
     })),
   );
-  const answers = await measure(context, questions);
+  const answers = await measureData(context, queries);
   const pins: Pin[] = [];
   const warnings: string[] = [];
-  for (const place of new Set(questions.map(({ of }) => of))) {
-    const findings = answers.filter(({ of }) => of === place);
+  for (const place of new Set(queries.map(({ of }) => of))) {
+    const measurements = answers.filter(({ of }) => of === place);
     const node =
       place.path === undefined
-        ? chooseCopy(view, place, findings)
-        : choosePath({ homes, places, warnings }, { ...place, path: place.path }, findings);
+        ? chooseCopy(view, place, measurements)
+        : choosePath({ homes, places, warnings }, { ...place, path: place.path }, measurements);
     if (node === undefined) continue;
     const { name, users } = place;
     const pin = { name, nodeId: node.id, isCreated: true, ...ownershipOf(view, users[0], name) };
@@ -69,7 +69,7 @@ export async function locateData(
 
 function requireExternal(homes: VolumePins, { name, users }: DataLocation): void {
   const { view } = homes;
-  if (homes.homeOf(name).isCreated || copiesOf(view, name).length > 0) return;
+  if (homes.locationOf(name).isCreated || copiesOf(view, name).length > 0) return;
   const unknown = unknownNodesText(view);
   const elsewhere = ` If one of them has it, say so: \`swarm-node volume move ${name} NODE --no-copy\`.`;
   throw precondition(
@@ -89,8 +89,8 @@ export function unknownNodesText(view: View): string {
   return `These nodes cannot be asked: ${reasons.slice(0, NAMED_NODES_MAX).join("; ")}${more > 0 ? `; and ${more} more` : ""}.`;
 }
 
-function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: DataLocation): Node[] {
-  const { nodeIds, copies = [], move } = homes.homeOf(name);
+function nodesToQuery(homes: VolumePins, { name, path, getsPin, users }: DataLocation): Node[] {
+  const { nodeIds, copies = [], move } = homes.locationOf(name);
   if (!getsPin || nodeIds.length > 0 || move !== undefined) return [];
   const suits = (node: Node): boolean => users.every(({ spec }) => meetsConstraints(node, spec));
   if (path === undefined) {
@@ -107,13 +107,13 @@ function nodesToAsk(homes: VolumePins, { name, path, getsPin, users }: DataLocat
 function chooseCopy(
   view: View,
   { name }: DataLocation,
-  findings: readonly Finding[],
+  measurements: readonly NodeMeasurement[],
 ): Node | undefined {
-  const full = findings.filter(({ answer }) => !isEmpty(answer));
-  if (full.length <= 1)
-    return (full[0] ?? findings.find(({ answer }) => answer !== "missing"))?.node;
+  const nonEmpty = measurements.filter(({ answer }) => !isEmpty(answer));
+  if (nonEmpty.length <= 1)
+    return (nonEmpty[0] ?? measurements.find(({ answer }) => answer !== "missing"))?.node;
   throw precondition(
-    `volume ${name} has several copies: ${sizesText(view, full)}. Nothing changed. Choose the one that counts:` +
+    `volume ${name} has several copies: ${sizesText(view, nonEmpty)}. Nothing changed. Choose the one that counts:` +
       ` \`swarm-node volume move ${name} NODE --no-copy\`.`,
   );
 }
@@ -126,13 +126,15 @@ function choosePath(
     warnings,
   }: { homes: VolumePins; places: readonly DataLocation[]; warnings: string[] },
   { path, users: [user] }: DataLocation & { readonly path: HostPath },
-  findings: readonly Finding[],
+  measurements: readonly NodeMeasurement[],
 ): Node | undefined {
   const { view } = homes;
   const { service, slot } = path.replica;
-  const present = findings.filter(({ answer }) => typeof answer === "object");
-  const full = present.filter(({ answer }) => !isEmpty(answer));
-  const silent = findings.filter(({ answer }) => answer === "unknown").map(({ node }) => node.id);
+  const existing = measurements.filter(({ answer }) => typeof answer === "object");
+  const nonEmpty = existing.filter(({ answer }) => !isEmpty(answer));
+  const silent = measurements
+    .filter(({ answer }) => answer === "unknown")
+    .map(({ node }) => node.id);
   if (silent.length > 0)
     warnings.push(`It is unknown whether ${path.path} has data on ${nodeNames(view, silent)}.`);
   const nodesOf = (isMeant: (other: number) => boolean): string[] =>
@@ -140,21 +142,21 @@ function choosePath(
       .filter(({ users }) =>
         users.some((each) => each.service.name === service && isMeant(each.slot)),
       )
-      .flatMap(({ name }) => homes.homeOf(name).nodeIds);
+      .flatMap(({ name }) => homes.locationOf(name).nodeIds);
   const sharers =
     slot === 1 ? homes.nodesSharing(path, user.service.labels[STACK_LABEL] ?? "") : [];
   const isBound =
     nodesOf((other) => other === slot).length > 0 ||
-    findings.some(({ node }) => sharers.includes(node.id));
+    measurements.some(({ node }) => sharers.includes(node.id));
   if (
-    full.length > 1 ||
-    (isBound && full.length === 1 && !sharers.includes(full[0]?.node.id ?? ""))
+    nonEmpty.length > 1 ||
+    (isBound && nonEmpty.length === 1 && !sharers.includes(nonEmpty[0]?.node.id ?? ""))
   )
     warnings.push(
-      `${path.path} has files on ${sizesText(view, full)}. Check the node of ${service} in the plan.`,
+      `${path.path} has files on ${sizesText(view, nonEmpty)}. Check the node of ${service} in the plan.`,
     );
-  const best = commonEligibleNodes(places, path, full.length > 0 ? full : present);
-  if (isBound || (best.length === findings.length && best.length > 1)) return undefined;
+  const best = commonEligibleNodes(places, path, nonEmpty.length > 0 ? nonEmpty : existing);
+  if (isBound || (best.length === measurements.length && best.length > 1)) return undefined;
   const taken = nodesOf((other) => other !== slot);
   return best.find(({ node }) => !taken.includes(node.id))?.node;
 }
@@ -163,20 +165,20 @@ function choosePath(
 function commonEligibleNodes(
   places: readonly DataLocation[],
   { path, replica }: HostPath,
-  findings: readonly Finding[],
-): readonly Finding[] {
+  measurements: readonly NodeMeasurement[],
+): readonly NodeMeasurement[] {
   const sharers = places
     .filter((other) => other.path !== undefined && pathsOverlap(path, other.path.path))
     .flatMap(({ users }) => users);
-  const suiting = findings.filter(({ node }) =>
+  const suiting = measurements.filter(({ node }) =>
     sharers.every(({ spec }) => meetsConstraints(node, spec)),
   );
-  return replica.slot === 1 && suiting.length > 0 ? suiting : findings;
+  return replica.slot === 1 && suiting.length > 0 ? suiting : measurements;
 }
 
 /** Formats copy sizes, such as `a (41.5 MB, last changed 2027-01-15 08:01:30 UTC), b (size unknown)` */
-function sizesText(view: View, findings: readonly Finding[]): string {
-  return firstFew(findings, NAMED_NODES_MAX, ({ node, answer }) => {
+function sizesText(view: View, measurements: readonly NodeMeasurement[]): string {
+  return abbreviateList(measurements, NAMED_NODES_MAX, ({ node, answer }) => {
     const bytes = bytesOf(answer);
     const size = bytes === undefined ? "size unknown" : sizeText(bytes);
     const hasTime = typeof answer === "object" && answer.changedAtMs !== undefined;
@@ -210,7 +212,7 @@ export function requireColocated(homes: VolumePins, places: readonly DataLocatio
 /** Lists a replica's data with its nodes. A volume that is moving counts for its target. */
 function placedDataOf(homes: VolumePins, user: PlannedReplica): { name: string; nodeId: string }[] {
   return homes.namesOf(user, { spec: user.service }).flatMap((name) => {
-    const { nodeIds, move } = homes.homeOf(name);
+    const { nodeIds, move } = homes.locationOf(name);
     const nodeId = move?.toNodeId ?? nodeIds[0];
     return nodeId === undefined ? [] : [{ name, nodeId }];
   });

@@ -5,7 +5,7 @@ import { meetsConstraints } from "../../../planner/placement.ts";
 import { whyUnknown } from "../../../planner/volumes/copies.ts";
 import { creatablePathOf } from "../../../rules/new-paths.ts";
 import { isScheduled } from "../../../rules/schedules/labels.ts";
-import { type MeasureContext, isEmpty, measure } from "../../volumes/measure.ts";
+import { type MeasureContext, isEmpty, measureData } from "../../volumes/measure.ts";
 import { STACK_OBJECTS_MAX } from "../limits.ts";
 import { dataLocationsOf } from "./data-locations.ts";
 
@@ -29,13 +29,13 @@ export async function findNewPaths(
   const nodes = [...view.list("node")].filter(
     (node) => node.description?.engine.volumes !== undefined || whyUnknown(node) !== undefined,
   );
-  const questions = uses
+  const queries = uses
     .filter(({ path }) => !known.has(path))
     .flatMap(({ spec, path }) =>
       nodes.map((node) => ({ node, place: path, suits: meetsConstraints(node, spec.task) })),
     );
   const [missing, taken] = [new Set<string>(), new Set<string>()];
-  for (const { place, answer, suits } of await measure(context, questions)) {
+  for (const { place, answer, suits } of await measureData(context, queries)) {
     if (suits && answer === "missing") missing.add(place);
     // With a constraint, the user can leave out a node that does not respond.
     if (!isEmpty(answer) && (suits || answer !== "unknown")) taken.add(place);

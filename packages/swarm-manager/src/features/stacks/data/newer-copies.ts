@@ -2,7 +2,7 @@ import type { SurveyedCopy, View } from "@waggle/swarm-state";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { changeText, isNewer } from "../../../rules/newer-copies.ts";
 import { namedNode, nodeArgument } from "../../../rules/format.ts";
-import { type MeasureContext, measure } from "../../volumes/measure.ts";
+import { type MeasureContext, measureData } from "../../volumes/measure.ts";
 
 /** A volume of a plan, with the node on which its tasks would run. */
 interface PlacedVolume {
@@ -16,14 +16,14 @@ export async function newerCopyWarnings(
   view: View,
   volumes: readonly PlacedVolume[],
 ): Promise<string[]> {
-  const questions = volumes.flatMap(({ name, nodeId }) => {
+  const queries = volumes.flatMap(({ name, nodeId }) => {
     const copies = copiesOf(view, name);
     const hasOtherData = mayDiffer(copies) || copies.every(({ node }) => node.id !== nodeId);
     return nodeId !== undefined && hasOtherData
       ? copies.map(({ node }) => ({ node, place: name }))
       : [];
   });
-  const answers = await measure(context, questions);
+  const answers = await measureData(context, queries);
   return volumes.flatMap(({ name, nodeId = "" }) => {
     const copies = answers
       .filter(({ place, answer }) => place === name && answer !== "missing")

@@ -14,7 +14,7 @@ export function pinAhead(tx: Transaction, content: RevisionSpec, located: readon
   for (const place of dataLocationsOf(tx, content)) {
     const { name, getsPin, users } = place;
     updateOwner(tx, place);
-    const { nodeIds, isCreated, isPinned, move } = homes.homeOf(name);
+    const { nodeIds, isCreated, isPinned, move } = homes.locationOf(name);
     if (!getsPin || isPinned || move !== undefined || nodeIds.length > 1) continue;
     const [nodeId] = nodeIds;
     const pin =

@@ -79,8 +79,8 @@ function mayChangeData(rollout: Rollout, wanted: StackService): boolean {
       .flatMap(({ service }) => rollout.services.get(service) ?? []);
     return [wanted, ...restarters].some((each) => isReplaced(rollout, each));
   }
-  const present = view.byName("service", wanted.spec.name)?.spec;
-  return present !== undefined && changesImageOnData(view, present, wanted.spec);
+  const current = view.byName("service", wanted.spec.name)?.spec;
+  return current !== undefined && changesImageOnData(view, current, wanted.spec);
 }
 
 /** The volumes of the point that still have data. */

@@ -7,7 +7,7 @@ import { exactTimeText } from "../../../rules/exact-time.ts";
 import { contentOf, deploymentsOf, requireStack } from "../../../rules/stack-members.ts";
 import type { HistoryEntry, VolumeHistory } from "../../volumes/api.ts";
 import { type HistoryContext, fetchHistory, toSystemTime } from "../../volumes/history.ts";
-import { lacks } from "../../volumes/origins.ts";
+import { mayLackDeployment } from "../../volumes/origins.ts";
 import type { DeployRequest } from "../api.ts";
 import type { Proposal } from "../proposal.ts";
 import { endedRunsOf, momentSavedBy, sameCodeAs, type SavedData } from "./rollback-history.ts";
@@ -15,7 +15,7 @@ import { type ChosenPoint, isOneMoment, type RollbackData, timeOf } from "./roll
 import { requireWholeClusters } from "./whole-clusters.ts";
 
 /** What the choice is made from. */
-interface Search {
+interface PointSearch {
   readonly context: HistoryContext;
   readonly stack: Stack;
   readonly target: Deployment;
@@ -57,13 +57,13 @@ export async function chooseRollbackData(
   return { ...choice, unchanged };
 }
 
-function latestMoment(search: Search): Choice {
+function latestMoment(search: PointSearch): Choice {
   const { stack, target, sameCode } = search;
   const runs = endedRunsOf(stack, target, sameCode);
   const [run] = runs;
   if (run === undefined) {
     const cause = `no kept deployment has replaced revision ${target.number}`;
-    throw mustChoose(search, cause, lastPointsOf(search, target));
+    throw choiceRequiredError(search, cause, lastPointsOf(search, target));
   }
   const { deployment, next, lastMoment } = run;
   const { number } = deployment;
@@ -71,10 +71,18 @@ function latestMoment(search: Search): Choice {
     ? pointsOfMoment(search, lastMoment)
     : lastPointsOf(search, deployment, next);
   if (points.length === 0 || (!lastMoment && !isWholeMoment(search, points))) {
-    throw mustChoose(search, `no point was taken when revision ${number} was replaced`, points);
+    throw choiceRequiredError(
+      search,
+      `no point was taken when revision ${number} was replaced`,
+      points,
+    );
   }
   if (deployment.state !== "deployed" || points.some((point) => lacksJobs(search, point))) {
-    throw mustChoose(search, `the last data of revision ${number} may lack its migration`, points);
+    throw choiceRequiredError(
+      search,
+      `the last data of revision ${number} may lack its migration`,
+      points,
+    );
   }
   const own = runs.find((each) => each.deployment.number === target.number)?.lastMoment;
   if (own === undefined || own === lastMoment) return { points };
@@ -83,7 +91,7 @@ function latestMoment(search: Search): Choice {
 }
 
 /** Whether ordinary points show one instant of a finished deployment, for all volumes that keep points. */
-function isWholeMoment({ histories }: Search, points: readonly ChosenPoint[]): boolean {
+function isWholeMoment({ histories }: PointSearch, points: readonly ChosenPoint[]): boolean {
   const withPoints = [...histories.values()].filter(({ entries }) =>
     entries.some(({ storeId }) => storeId !== undefined),
   );
@@ -91,7 +99,7 @@ function isWholeMoment({ histories }: Search, points: readonly ChosenPoint[]): b
   return isDeployed && isOneMoment(points) && points.length === withPoints.length;
 }
 
-function namedPoints(search: Search, names: readonly string[]): Choice {
+function namedPoints(search: PointSearch, names: readonly string[]): Choice {
   const { stack, target, sameCode } = search;
   const moments = deploymentsOf(stack).flatMap((each) => momentSavedBy(each) ?? []);
   const points = [...new Set(names)].flatMap((name) => {
@@ -114,9 +122,9 @@ function namedPoints(search: Search, names: readonly string[]): Choice {
       throw refusal(cause, [`It belongs to revision ${entry.origin?.revision}.`]);
     }
   }
-  const isDoubted = points.some((point) => lacksJobs(search, point));
+  const mayLackMigration = points.some((point) => lacksJobs(search, point));
   const note = `These data may lack the migration of revision ${target.number}. A rollback runs no jobs.`;
-  return isDoubted ? { points, note } : { points };
+  return mayLackMigration ? { points, note } : { points };
 }
 
 /**
@@ -124,7 +132,7 @@ function namedPoints(search: Search, names: readonly string[]): Choice {
  *
  * @throws ControlError if one of its volumes no longer has its point.
  */
-function pointsOfMoment(search: Search, { name, volumes, has }: SavedData): ChosenPoint[] {
+function pointsOfMoment(search: PointSearch, { name, volumes, has }: SavedData): ChosenPoint[] {
   const points = findPoints(search, (entry) => has(entry) && isOfStack(search, entry)).filter(
     ({ volume }) => volumes.includes(volume),
   );
@@ -139,7 +147,7 @@ function pointsOfMoment(search: Search, { name, volumes, has }: SavedData): Chos
 }
 
 /** The last ordinary point of each volume from the run of a deployment. */
-function lastPointsOf(search: Search, run: Deployment, next?: Deployment): ChosenPoint[] {
+function lastPointsOf(search: PointSearch, run: Deployment, next?: Deployment): ChosenPoint[] {
   for (const [volume, history] of search.histories) requireComplete(volume, history);
   const fromMs = toSystemTime(search.context, run.createdAtMs);
   // The next revision may have started while a copy was under way.
@@ -153,7 +161,7 @@ function lastPointsOf(search: Search, run: Deployment, next?: Deployment): Chose
 
 /** The latest matching entry of each volume that has one. */
 function findPoints(
-  { histories }: Search,
+  { histories }: PointSearch,
   matches: (entry: HistoryEntry) => boolean,
 ): ChosenPoint[] {
   return [...histories].flatMap(([volume, { entries }]) => {
@@ -164,7 +172,7 @@ function findPoints(
 
 /** Whether a recovery point belongs to this instance of the stack. A stack that was removed and deployed again repeats the names of its points. */
 function isOfStack(
-  { context, stack }: Search,
+  { context, stack }: PointSearch,
   { origin, storeId, atMs = 0 }: HistoryEntry,
 ): boolean {
   if (storeId === undefined || origin?.stackId === stack.id) return true;
@@ -172,11 +180,11 @@ function isOfStack(
 }
 
 /** Whether the record of the point shows that no deployment of the target's code has run all its jobs on it. */
-function lacksJobs({ stack, sameCode }: Search, { entry: { origin } }: ChosenPoint): boolean {
+function lacksJobs({ stack, sameCode }: PointSearch, { entry: { origin } }: ChosenPoint): boolean {
   if (origin?.stackId !== stack.id) return false;
   return sameCode.every(
     ({ state, jobsRanIn = [] }) =>
-      state !== "deployed" || jobsRanIn.some((number) => lacks(origin, number)),
+      state !== "deployed" || jobsRanIn.some((number) => mayLackDeployment(origin, number)),
   );
 }
 
@@ -190,8 +198,8 @@ function requireComplete(volume: string, { isIncomplete, warnings }: VolumeHisto
 }
 
 /** Builds the error that makes the user choose. It lists the closest recovery points, and the command that restores them. */
-function mustChoose(
-  { stack, target }: Search,
+function choiceRequiredError(
+  { stack, target }: PointSearch,
   cause: string,
   closest: readonly ChosenPoint[],
 ): ControlError {

@@ -34,11 +34,11 @@ export function beginRestoringData(
 
 /** Advances a data rollback by one step, and returns its new state, or an error message if it has failed. */
 export function advanceData(
-  writing: WriteContext,
+  context: WriteContext,
   data: DeploymentData,
   beganAtMs: number,
 ): DeploymentData | string {
-  const { rollout } = writing;
+  const { rollout } = context;
   const { view } = rollout;
   const volumes = data.points.flatMap(({ volume }) => volumeNamed(view, volume) ?? []);
   const moving = volumes.filter(({ move }) => move?.groupId === data.moveId);
@@ -46,7 +46,7 @@ export function advanceData(
   const areStaged = moving.every(({ move }) => move?.isEarly !== true);
   if (data.phase === "staging" && areStaged) {
     const pointAtMs = Math.min(...data.points.map(({ atMs }) => atMs));
-    return { ...data, phase: "stopping", stopped: stopWriters(writing, pointAtMs) };
+    return { ...data, phase: "stopping", stopped: stopWriters(context, pointAtMs) };
   }
   const haveStopped = (data.stopped ?? []).every((id) => !runsAnyTask(view, id));
   return data.phase === "stopping" && haveStopped ? { ...data, phase: "swapping" } : data;

@@ -2,7 +2,7 @@ import { type RevisionSpec, type View, volumeNamed } from "@waggle/swarm-state";
 import { meetsConstraints } from "../../../planner/placement.ts";
 import { STANDBY_UNWANTED_MS } from "../../../rules/limits.ts";
 import { standbySettingsOf } from "../../../rules/standby.ts";
-import { placeOf } from "../../../rules/volume-advice.ts";
+import { nodeStateText } from "../../../rules/volume-advice.ts";
 import { durationText } from "../../../rules/format.ts";
 import type { DataLocation } from "./data-locations.ts";
 
@@ -10,7 +10,7 @@ import type { DataLocation } from "./data-locations.ts";
 export function plannedStandbys(
   view: View,
   { services }: RevisionSpec,
-  places: readonly DataLocation[],
+  locations: readonly DataLocation[],
 ): {
   readonly everyMs: ReadonlyMap<string, number>;
   readonly keepMs: ReadonlyMap<string, number>;
@@ -18,7 +18,7 @@ export function plannedStandbys(
   readonly wanted: ReadonlySet<string>;
   readonly warnings: readonly string[];
 } {
-  const asking = services
+  const requests = services
     .flatMap(({ spec }) => {
       const settings = standbySettingsOf(spec);
       return settings === undefined
@@ -26,11 +26,11 @@ export function plannedStandbys(
         : [{ name: spec.name, ms: settings.everyMs, keeps: settings.keepMs ?? 0 }];
     })
     .sort((a, b) => a.ms - b.ms);
-  const open = new Set(places.filter(({ getsPin }) => getsPin));
+  const open = new Set(locations.filter(({ getsPin }) => getsPin));
   const everyMs = new Map<string, number>();
   const keepMs = new Map<string, number>();
   const warnings: string[] = [];
-  for (const { name, ms } of asking) {
+  for (const { name, ms } of requests) {
     const group: DataLocation[] = [];
     // Services that share a volume are copied together. The set grows while it is read.
     const members = new Set([name]);
@@ -44,7 +44,7 @@ export function plannedStandbys(
     const obstacle = group.length === 0 ? undefined : obstacleOf(view, group);
     if (obstacle === undefined) for (const place of group) everyMs.set(place.name, ms);
     const keeps = Math.max(
-      ...asking.filter((each) => members.has(each.name)).map((each) => each.keeps),
+      ...requests.filter((each) => members.has(each.name)).map((each) => each.keeps),
     );
     const getsPoints = keeps > 0 && group.every(({ path }) => path === undefined);
     if (getsPoints) for (const place of group) keepMs.set(place.name, keeps);
@@ -53,7 +53,7 @@ export function plannedStandbys(
       warnings.push(`${name} gets no standby copy ${obstacle}.${meanwhile}`);
   }
   const wanted = new Set(
-    places.filter((place) => place.getsPin && !open.has(place)).map(({ name }) => name),
+    locations.filter((place) => place.getsPin && !open.has(place)).map(({ name }) => name),
   );
   return { everyMs, keepMs, wanted, warnings };
 }
@@ -78,17 +78,17 @@ export function endingStandbyWarnings(
 ): string[] {
   const { settings, copy } = volumeNamed(view, name)?.standby ?? {};
   if (settings === undefined || copy === undefined) return [];
-  const present = copy.points?.keepMs;
+  const currentKeepMs = copy.points?.keepMs;
   if (!isWanted) {
-    const stays = durationText(Math.max(STANDBY_UNWANTED_MS, present ?? 0));
+    const stays = durationText(Math.max(STANDBY_UNWANTED_MS, currentKeepMs ?? 0));
     return [
-      `Volume ${name} gets no more standby copies. The last one, on ${placeOf(view, copy.nodeId)}, stays for ${stays}. To keep the standby, write \`x-standby\` in the Compose file.`,
+      `Volume ${name} gets no more standby copies. The last one, on ${nodeStateText(view, copy.nodeId)}, stays for ${stays}. To keep the standby, write \`x-standby\` in the Compose file.`,
     ];
   }
-  if (present === undefined || (keepMs ?? 0) >= present) return [];
+  if (currentKeepMs === undefined || (keepMs ?? 0) >= currentKeepMs) return [];
   return keepMs === undefined
     ? [
-        `Volume ${name} gets no more points in time. The existing ones are kept for ${durationText(present)}.`,
+        `Volume ${name} gets no more points in time. The existing ones are kept for ${durationText(currentKeepMs)}.`,
       ]
     : [
         `The points in time of volume ${name} that are older than ${durationText(keepMs)} are deleted.`,

@@ -3,7 +3,7 @@ import { storeVolumeName } from "@waggle/swarm-state/internal";
 import { precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
 import { untrackedStoresOf } from "../../../rules/copy-stores.ts";
-import { placeOf } from "../../../rules/volume-advice.ts";
+import { nodeStateText } from "../../../rules/volume-advice.ts";
 import { exactTimeText } from "../../../rules/exact-time.ts";
 import { SAME_CHANGE_MS } from "../../../rules/limits.ts";
 import { nodeArgument } from "../../../rules/format.ts";
@@ -23,7 +23,7 @@ export async function requireNoUntrackedCopy(
 ): Promise<void> {
   const homes = new VolumePins(view);
   for (const { name, getsPin } of places) {
-    const { isPinned, isCreated, move } = homes.homeOf(name);
+    const { isPinned, isCreated, move } = homes.locationOf(name);
     const isOpen = getsPin && !(isPinned && isCreated) && move === undefined;
     const found = isOpen ? untrackedStoresOf(view, name) : [];
     if (found.length === 0) continue;
@@ -42,12 +42,12 @@ function isAsNewAs({ changedAtMs = -Infinity }: HistoryEntry, copy: HistoryEntry
 
 function refusal(view: View, copy: HistoryEntry, [older]: readonly HistoryEntry[]): Error {
   const { volume: name, nodeId, storeId = "", atMs = 0 } = copy;
-  const start = older ? `with the older data on ${placeOf(view, older.nodeId)}` : "empty";
+  const start = older ? `with the older data on ${nodeStateText(view, older.nodeId)}` : "empty";
   const otherWay = older
     ? `To use the older data, run \`swarm-node volume move ${name} ${nodeArgument(view, older.nodeId)} --no-copy\`.`
     : `To delete it, run \`swarm-node volume rm ${storeVolumeName(storeId)}\`.`;
   return precondition(
-    `volume ${name} would start ${start}, but ${placeOf(view, nodeId)} has a standby copy of it from ${exactTimeText(atMs)}. Nothing changed.` +
+    `volume ${name} would start ${start}, but ${nodeStateText(view, nodeId)} has a standby copy of it from ${exactTimeText(atMs)}. Nothing changed.` +
       ` To use that copy, run \`swarm-node volume failover ${name}\`. ${otherWay}`,
   );
 }

@@ -19,7 +19,7 @@ import { any, fields, type Rule } from "./field-rules.ts";
 import {
   isRestricted,
   owns,
-  refusal,
+  permissionDenied,
   requireOwner,
   requireStackAccess,
   type AccessScope,
@@ -40,7 +40,7 @@ type Check<T> = (scope: AccessScope, write: Write<T>) => void;
 const fileRule = fields<FileContent>({ name: any, labels: any, data: any, templating: any });
 
 const forAdministrators: Check<SwarmObject> = ({ caller }, { object }) => {
-  throw refusal(caller, `change a ${object.kind}`);
+  throw permissionDenied(caller, `change a ${object.kind}`);
 };
 
 /** What the role `deploy` may write. A new kind does not compile without a decision. */
@@ -85,7 +85,7 @@ export function guardTransaction(tx: Transaction, caller: Caller | undefined): T
     const before = tx.get(kind, id);
     const object = before ?? after;
     if (object === undefined) return;
-    if (caller.role !== "deploy") throw refusal(caller, `change a ${kind}`);
+    if (caller.role !== "deploy") throw permissionDenied(caller, `change a ${kind}`);
     (CHECKS[kind] as Check<SwarmObject>)({ view: tx, caller }, { before, after, object });
   };
   return overriding(tx, {
@@ -130,7 +130,7 @@ function checkMember<S extends Annotations>(
   if (before === undefined) {
     if (!owns(caller, spec)) {
       const label = `${STACK_LABEL}=${caller.stacks[0] ?? ""}`;
-      throw refusal(
+      throw permissionDenied(
         caller,
         `create ${subject} outside of the stacks ${caller.stacks.join(", ")}`,
         `Give it the label ${label}`,
@@ -138,13 +138,13 @@ function checkMember<S extends Annotations>(
     }
     const why = whyForeignName(scope, spec.name);
     if (why !== undefined)
-      throw refusal(caller, `create ${subject}: that ${why}`, "Choose another name");
+      throw permissionDenied(caller, `create ${subject}: that ${why}`, "Choose another name");
   } else requireOwner(caller, `${after === undefined ? "remove" : "change"} ${kind}`, spec);
   if (after === undefined) return;
   if (after.spec.labels[STACK_LABEL] !== spec.labels[STACK_LABEL])
-    throw refusal(caller, `change the label ${STACK_LABEL} of ${subject}`);
+    throw permissionDenied(caller, `change the label ${STACK_LABEL} of ${subject}`);
   const refused = rule(after.spec, scope);
-  if (refused !== undefined) throw refusal(caller, `give ${subject} ${refused}`);
+  if (refused !== undefined) throw permissionDenied(caller, `give ${subject} ${refused}`);
 }
 
 function checkService(scope: AccessScope, write: Write<Service>): void {
@@ -160,7 +160,8 @@ function checkService(scope: AccessScope, write: Write<Service>): void {
   // A failed update returns to the previous spec, which can be older than the replaced one.
   const canReturn = previous !== undefined && hasReferences(scope.view, previous.task);
   const refused = serviceRule(after, scope) ?? (canReturn ? specRule(previous, scope) : undefined);
-  if (refused !== undefined) throw refusal(scope.caller, `give service ${spec.name} ${refused}`);
+  if (refused !== undefined)
+    throw permissionDenied(scope.caller, `give service ${spec.name} ${refused}`);
 }
 
 /** The service without the fields that every update changes, even if the spec is the same. */
@@ -177,7 +178,7 @@ function comparableFields(service: Service): object {
 export function requireConfined(scope: AccessScope, action: string, service: Service): void {
   const refused = serviceRule(service, scope);
   if (refused !== undefined)
-    throw refusal(
+    throw permissionDenied(
       scope.caller,
       `${action} service ${service.spec.name}, because it has ${refused}`,
     );

@@ -73,14 +73,14 @@ export function isOwnPin(scope: AccessScope, before: Volume | undefined, after: 
   if (before === undefined) return true;
   if (before.owner !== undefined && !ownsStack(scope.caller, before.owner)) return false;
   if (deepEqual({ ...before, owner: after.owner }, after)) return true;
-  return after.move === undefined && !new VolumePins(scope.view).homeOf(before.name).isPinned;
+  return after.move === undefined && !new VolumePins(scope.view).locationOf(before.name).isPinned;
 }
 
 /** Whether the move imports a volume that the user may mount, and of which no node has data. */
 function isFirstImport(scope: AccessScope, { name, move }: Volume): boolean {
   if (move === undefined || move.replaces || move.source?.name !== stagingVolumeName(move.id))
     return false;
-  const { isCreated } = new VolumePins(scope.view).homeOf(name);
+  const { isCreated } = new VolumePins(scope.view).locationOf(name);
   const isNew = !isCreated && copiesOf(scope.view, name).length === 0;
   return isNew && volumeName(name, scope) === undefined;
 }

@@ -4,9 +4,9 @@ import { isVolumeName, pathOfPin, stagingVolumeName } from "@waggle/swarm-state/
 import { ControlError, invalid, precondition } from "../../../errors.ts";
 import { VolumePins } from "../../../planner/volumes/pins.ts";
 import { requireObject } from "../../../require.ts";
-import { isNodeLost, placeOf } from "../../../rules/volume-advice.ts";
+import { isNodeLost, nodeStateText } from "../../../rules/volume-advice.ts";
 import type { HistoryEntry, VolumeHistory, VolumeRestoreRequest } from "../api.ts";
-import { requireFewMoves, requireResting } from "../begin-move.ts";
+import { requireMoveCapacity, requireNotMoving } from "../begin-move.ts";
 import { asideNameOf } from "../history.ts";
 import { cancelCompanions } from "../moving.ts";
 import { offersPoints } from "../nodes.ts";
@@ -62,7 +62,7 @@ export function restorationsOf(
   if (uploadId !== undefined)
     return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) }, restore: {} }];
   if (point === CURRENT_DATA)
-    return [{ name: into, source: presentDataOf(view, name), restore: {} }];
+    return [{ name: into, source: currentDataOf(view, name), restore: {} }];
   const entry = requireEntry(history, name, point);
   const others = only || into !== name ? [] : entry.others;
   return [
@@ -106,12 +106,12 @@ export function beginRestore(
   restorations: readonly Restoration[],
   { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
 ): void {
-  requireFewMoves(tx);
+  requireMoveCapacity(tx);
   for (const [at, { name, source, restore, origin, ignoresNode }] of restorations.entries()) {
     endStrandedMove(tx, volumeNamed(tx, name));
-    requireResting(tx, volumeNamed(tx, name));
+    requireNotMoving(tx, volumeNamed(tx, name));
     if (isNodeLost(tx, source.nodeId))
-      throw precondition(`this data is on ${placeOf(tx, source.nodeId)}. Nothing changed.`);
+      throw precondition(`this data is on ${nodeStateText(tx, source.nodeId)}. Nothing changed.`);
     const wantedId = ignoresNode === true ? undefined : nodeId;
     const target = requireObject(
       tx,
@@ -121,7 +121,7 @@ export function beginRestore(
     validateTarget(tx, name, target, restore);
     if (!offersPoints(target))
       throw precondition(
-        `${placeOf(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
+        `${nodeStateText(tx, target.id)} needs this release to restore a volume. Nothing changed.`,
       );
     writeMove(tx, name, {
       id: at === 0 ? groupId : newId(),
@@ -148,7 +148,7 @@ function endStrandedMove(tx: Transaction, volume: Volume | undefined): void {
 
 /** The node that has the volume, unless that is lost. @throws ControlError if the user has asked for another one. */
 function homeOf(view: View, name: string, wantedId: string | undefined): string | undefined {
-  const { nodeIds, copies = [] } = new VolumePins(view).homeOf(name);
+  const { nodeIds, copies = [] } = new VolumePins(view).locationOf(name);
   if (nodeIds.length + copies.length > 1 && wantedId === undefined)
     throw precondition(
       `several nodes have a volume ${name}. Nothing changed. Choose one with --node.`,
@@ -157,12 +157,12 @@ function homeOf(view: View, name: string, wantedId: string | undefined): string 
   if (homeId === undefined || nodeIds.length > 1 || isNodeLost(view, homeId)) return undefined;
   if (wantedId === undefined || wantedId === homeId) return homeId;
   throw precondition(
-    `volume ${name} is on ${placeOf(view, homeId)}, and a restore does not move it. Nothing changed. Leave out --node.`,
+    `volume ${name} is on ${nodeStateText(view, homeId)}, and a restore does not move it. Nothing changed. Leave out --node.`,
   );
 }
 
-function presentDataOf(view: View, name: string): Restoration["source"] {
-  const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).homeOf(name);
+function currentDataOf(view: View, name: string): Restoration["source"] {
+  const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).locationOf(name);
   const [nodeId] = nodeIds;
   const isSettled = partialImportId === undefined && move === undefined;
   if (nodeId !== undefined && nodeIds.length === 1 && isCreated && isSettled)

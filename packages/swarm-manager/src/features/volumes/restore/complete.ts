@@ -1,5 +1,5 @@
 import { type Transaction, type Volume, volumeNamed } from "@waggle/swarm-state";
-import { groupOf } from "../../../planner/volumes/consumers.ts";
+import { consistencyGroupOf } from "../../../planner/volumes/consumers.ts";
 import type { MovingVolume } from "../moving.ts";
 import { afterArrival, pinDigestOf, withStandby } from "../standby/fields.ts";
 import { isInPlace, setNode } from "../writes.ts";
@@ -7,7 +7,7 @@ import { isInPlace, setNode } from "../writes.ts";
 /** Completes the restore of a volume with a new pin. A new pin usually needs a new copy store. But if the data is on the same node as before, no late copy of other data can arrive. The standby then keeps its copy store, and its recovery points remain one sequence. */
 export function completeRestore(tx: Transaction, volume: MovingVolume): void {
   const createdInGroup = (member: Volume): Volume[] =>
-    groupOf(tx, member).filter(({ isCreated }) => isCreated);
+    consistencyGroupOf(tx, member).filter(({ isCreated }) => isCreated);
   const { target, copy } = volume.standby ?? {};
   // A store whose first copy was never recorded would take the restored volume for another one, and refuse it.
   const keepsStore =

@@ -3,7 +3,7 @@ import type { Labels, VolumeAccess, VolumeCopies } from "@waggle/swarm-state";
 import { chooseCopyMethod, copyVolumes, stagingVolumeName } from "@waggle/swarm-state/internal";
 import { asideIdOf, asideNameOf } from "../history.ts";
 import { EXPORT_PAUSE_MS } from "../limits.ts";
-import { failed, groupIdOf, type MovingVolume } from "../moving.ts";
+import { permanentError, groupIdOf, type MovingVolume } from "../moving.ts";
 import type { TransferContext } from "../transfer.ts";
 
 /** The context that a move attempt provides to a restore. */
@@ -29,15 +29,15 @@ export class RestoreSteps {
   /** Stages the restored data beside the volume, while its tasks run. */
   async stage(): Promise<void> {
     const { name, move } = this.#volume;
-    const { files, copies } = await this.#wayOf(move.toNodeId);
+    const { files, copies } = await this.#openCopyMethod(move.toNodeId);
     // What an earlier attempt has staged is still right.
     if ((await files.stateOf(move.id)) !== undefined) return;
     const { source } = move;
     if (source === undefined || source.name === stagingVolumeName(move.id))
-      throw failed("the upload has vanished from its node");
+      throw permanentError("the upload has vanished from its node");
     const existing = await this.#target.inspect(name);
     if (existing?.isLocal === false)
-      throw failed(`a driver or a mount has the data of volume ${name}`);
+      throw permanentError(`a driver or a mount has the data of volume ${name}`);
 
     const request = {
       storeId: move.id,
@@ -46,7 +46,7 @@ export class RestoreSteps {
       isTemporary: true,
       isThorough: true,
     };
-    const nodes = { source: await this.#sourceOf(source), target: copies };
+    const nodes = { source: await this.#openSource(source), target: copies };
     await copyVolumes(nodes, request, (bytes) => this.#context.progress(bytes));
     // Data from another volume must not bring the label of its stack.
     const ofOtherVolume = move.restore?.point === undefined || source.name !== name;
@@ -64,7 +64,7 @@ export class RestoreSteps {
   /** Sets the current data aside, and puts the staged ones in their place. Call it when the tasks have stopped. */
   async swap(): Promise<void> {
     const { name, move } = this.#volume;
-    const { files, copies } = await this.#wayOf(move.toNodeId);
+    const { files, copies } = await this.#openCopyMethod(move.toNodeId);
     if ((await files.stateOf(move.id)) !== "swapping")
       await copies.setAside(name, { moveId: move.id, as: this.#asideName(), keepsVolume: true });
     await files.swap(move.id, { replaces: true });
@@ -82,30 +82,30 @@ export class RestoreSteps {
     return asideNameOf(name, asideIdOf("restore", groupIdOf(move)));
   }
 
-  async #sourceOf(source: {
+  async #openSource(source: {
     nodeId: string;
     name: string;
   }): Promise<Pick<VolumeCopies, "changes">> {
     const point = this.#volume.move.restore?.point;
-    if (point === undefined) return (await this.#wayOf(source.nodeId)).copies;
+    if (point === undefined) return (await this.#openCopyMethod(source.nodeId)).copies;
     const { points } = this.#context.open(source.nodeId);
-    if (points === undefined) throw this.#isAway(source.nodeId);
+    if (points === undefined) throw this.#unavailableError(source.nodeId);
     return {
       changes: () => points.read({ storeId: point.storeId, pointId: point.id, name: source.name }),
     };
   }
 
-  async #wayOf(nodeId: string) {
+  async #openCopyMethod(nodeId: string) {
     const access = this.#context.open(nodeId);
-    if (access.points === undefined) throw this.#isAway(nodeId);
+    if (access.points === undefined) throw this.#unavailableError(nodeId);
     const way = await chooseCopyMethod(access);
     if (way.name === "changes") return way;
-    throw failed(
+    throw permanentError(
       `node ${this.#context.nameOf(nodeId)} cannot restore a volume, because ${way.reason}`,
     );
   }
 
-  #isAway(nodeId: string): TaskAccessError {
+  #unavailableError(nodeId: string): TaskAccessError {
     const message = `node ${this.#context.nameOf(nodeId)} cannot reach its Docker Engine, or runs an earlier release`;
     return new TaskAccessError("unavailable", message);
   }

@@ -20,8 +20,8 @@ export async function checkNode(run: NodeRun, node: Node): Promise<void> {
   if (node.status.state === "down")
     throw new CopyBlockedError(`${subject} is down. Start it, or remove it.`);
   if (!offersCopies(node)) throw cannotCopy("it needs this release, and a running Docker Engine");
-  const way = await callNode(run, node, chooseCopyMethod);
-  if (way.name !== "changes") throw cannotCopy(way.reason);
+  const method = await callNode(run, node, chooseCopyMethod);
+  if (method.name !== "changes") throw cannotCopy(method.reason);
 }
 
 /** Whether the node responds, and passes {@link checkNode}. */
@@ -42,7 +42,7 @@ export async function checkStores(run: StandbyRun): Promise<boolean> {
   const nodeIdsByStore = new Map(stores.map(({ storeId, nodeId }) => [storeId, nodeId]));
   let areWhole = true;
   for (const [storeId, nodeId] of nodeIdsByStore) {
-    const state = await stateOfStore(run, nodeId, storeId);
+    const state = await verifyStore(run, nodeId, storeId);
     if (state === "unknown") continue;
     if (state !== "whole" && copies.some((copy) => copy.storeId === storeId)) areWhole = false;
     await recordStoreCheck(run, storeId, state);
@@ -52,7 +52,7 @@ export async function checkStores(run: StandbyRun): Promise<boolean> {
 
 type StoreState = "whole" | "damaged" | "lost" | "unknown";
 
-async function stateOfStore(run: StandbyRun, nodeId: string, storeId: string): Promise<StoreState> {
+async function verifyStore(run: StandbyRun, nodeId: string, storeId: string): Promise<StoreState> {
   const node = run.store.view().get("node", nodeId);
   if (node?.status.state !== "ready") return "unknown";
   // The copy store records the result, which is read below.

@@ -37,12 +37,12 @@ export async function chooseTarget(
   volume: Volume,
   failedNodeIds: Set<string>,
 ): Promise<StandbyTarget> {
-  const present = currentTarget(run, volume);
-  const local = localTarget(run, volume, present);
-  if (present === undefined || present === local) {
+  const current = currentTarget(run, volume);
+  const local = localTarget(run, volume, current);
+  if (current === undefined || current === local) {
     const candidates = candidatesOf(run, [...failedNodeIds]);
     // Trying a failed node again would interrupt the points that the own node keeps.
-    const untried = candidates.filter(({ id }) => present === undefined || !failedNodeIds.has(id));
+    const untried = candidates.filter(({ id }) => current === undefined || !failedNodeIds.has(id));
     try {
       return await findTarget(run, volume, untried);
     } catch (error) {
@@ -50,11 +50,11 @@ export async function chooseTarget(
       return local;
     }
   }
-  const node = requireObject(run.store.view(), "node", present.nodeId);
+  const node = requireObject(run.store.view(), "node", current.nodeId);
   const lacksPoints =
     run.group.settings?.keepMs !== undefined && offersCopies(node) && !offersPoints(node);
   const hasFailed = lacksPoints || isUnfit(volume, node) || (await isGone(run, volume, node));
-  if (!hasFailed) return present;
+  if (!hasFailed) return current;
   // Moves the node to the end of the set.
   failedNodeIds.delete(node.id);
   failedNodeIds.add(node.id);
@@ -62,7 +62,7 @@ export async function chooseTarget(
     () => undefined,
   );
   // On the same node, the current store is better than a new one, because it has most of the data.
-  return found === undefined || found.nodeId === present.nodeId ? (local ?? present) : found;
+  return found === undefined || found.nodeId === current.nodeId ? (local ?? current) : found;
 }
 
 /** Whether the points are on the volume's own node, and another node has joined or changed since the last copy began. */
@@ -76,10 +76,10 @@ export function hasNewCandidate(run: StandbyRun, { nodeId, standby }: Volume): b
 function localTarget(
   { store, group, newId }: StandbyRun,
   volume: Volume,
-  present: StandbyTarget | undefined,
+  current: StandbyTarget | undefined,
 ): StandbyTarget | undefined {
   const { nodeId, standby } = volume;
-  if (present?.nodeId === nodeId) return present;
+  if (current?.nodeId === nodeId) return current;
   if (group.settings?.keepMs === undefined || hasLastingCopy(store.view(), volume))
     return undefined;
   const copy = standby?.copy;

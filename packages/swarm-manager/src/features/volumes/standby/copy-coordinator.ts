@@ -41,7 +41,7 @@ export class CoordinatedCopy {
   }
 
   /** Resolves when the copies of all volumes are at this barrier. */
-  async meet(run: Run, barrier: CopyBarrier, signal: AbortSignal): Promise<void> {
+  async waitAtBarrier(run: Run, barrier: CopyBarrier, signal: AbortSignal): Promise<void> {
     const { promise, resolve } = this.#nextBarrier;
     if (this.#arrive(run, barrier)) {
       this.#nextBarrier = withResolvers();
@@ -98,7 +98,7 @@ export class CopyCoordinator {
   }
 
   /** Runs `copy` as a part of the attempt in progress, or of a new one. The run ends if the attempt does. */
-  async takePart(
+  async participate(
     run: Run,
     point: WantedPoint,
     copy: (moment: CoordinatedCopy) => Promise<void>,

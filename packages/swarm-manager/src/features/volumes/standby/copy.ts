@@ -8,9 +8,9 @@ import type {
 } from "@waggle/swarm-state";
 import { COPY_BARRIERS, copyVolumes } from "@waggle/swarm-state/internal";
 import { STANDBY_STALL_TIMEOUT_MS } from "../limits.ts";
-import { failed } from "../moving.ts";
+import { permanentError } from "../moving.ts";
 import { currentOrigin } from "../origins.ts";
-import { copiedOf } from "./fields.ts";
+import { copiedVolumesOf } from "./fields.ts";
 import type { CoordinatedCopy } from "./copy-coordinator.ts";
 import { type StandbyRun, withStallTimeout } from "./run.ts";
 
@@ -32,7 +32,7 @@ export function copyGroup(
   const request: CopyRequest = {
     ...options,
     names: group.created.map(({ name }) => name),
-    known: copiedOf(group.created),
+    known: copiedVolumesOf(group.created),
     restored: group.created.filter(isRestored).map(({ name }) => name),
     origin: currentOrigin(store.view(), group.created),
     ...(moment?.id !== undefined && { moment: moment.id, mustPause: moment.mustPause }),
@@ -47,7 +47,7 @@ export function copyGroup(
       const source = open(nodes.source, signal).copies;
       const target = open(nodes.target, signal).copies;
       if (source === undefined || target === undefined)
-        throw failed("this manager cannot copy volumes");
+        throw permanentError("this manager cannot copy volumes");
       // The store is inspected first, which can take seconds. A point must not seem older than it is.
       const receive: VolumeCopies["receive"] = (_request, ...rest) =>
         target.receive({ ...request, nowMs: systemClock.now() }, ...rest);
@@ -60,7 +60,8 @@ export function copyGroup(
         nodes.source.id === nodes.target.id
           ? target.copyHere(request, progress)
           : copyVolumes({ source, target: { ...target, receive } }, request, count),
-        moment && leadThroughBarriers(source, request, (at) => moment.meet(run, at, signal)),
+        moment &&
+          leadThroughBarriers(source, request, (at) => moment.waitAtBarrier(run, at, signal)),
       ]);
       return { ...result, sentBytes };
     },

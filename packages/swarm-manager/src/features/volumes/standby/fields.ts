@@ -37,7 +37,7 @@ export function pinDigestOf(volumes: readonly Volume[]): string {
 }
 
 /** The volumes whose current pin has a standby copy, as they were when it was made. */
-export function copiedOf(volumes: readonly Volume[]): CopiedVolume[] {
+export function copiedVolumesOf(volumes: readonly Volume[]): CopiedVolume[] {
   return volumes.flatMap(({ name, sinceMs, standby }) => {
     const source = standby?.copy?.source;
     return source?.sinceMs === sinceMs ? [{ name, identity: source.identity }] : [];

@@ -1,10 +1,10 @@
 import type { StandbySettings, View, Volume, VolumeUser } from "@waggle/swarm-state";
 import { pathOfPin, POINTS_SINCE, understoodVersion } from "@waggle/swarm-state/internal";
 import { blockedReasonOf } from "../../../planner/volumes/filters.ts";
-import { allUsersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
+import { allConsumersOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { wantedPointsFor } from "../../../rules/deployment-points.ts";
 import { standbySettingsOf, usableCopyOf } from "../../../rules/standby.ts";
-import { isNodeLost, placeOf, recoveryOptions } from "../../../rules/volume-advice.ts";
+import { isNodeLost, nodeStateText, recoveryOptions } from "../../../rules/volume-advice.ts";
 import { nodeNames } from "../../../rules/format.ts";
 import { nodesWith } from "../views.ts";
 
@@ -21,14 +21,14 @@ export interface ConsistencyGroup {
 }
 
 export function readGroup(view: View, volumes: readonly Volume[]): ConsistencyGroup {
-  const users = volumes.flatMap(({ name }) => allUsersOf(view, name));
+  const users = volumes.flatMap(({ name }) => allConsumersOf(view, name));
   const created = volumes.filter(({ isCreated }) => isCreated);
-  const wishes = requestedSettings(view, users);
-  const [askedBy] = wishes.map(({ service }) => service).sort();
-  const keepsPoints = wishes.some(({ keepMs }) => keepMs !== undefined);
+  const requests = requestedSettings(view, users);
+  const [askedBy] = requests.map(({ service }) => service).sort();
+  const keepsPoints = requests.some(({ keepMs }) => keepMs !== undefined);
   const names = created.map(({ name }) => name);
   const ofDeployment = keepsPoints ? undefined : wantedPointsFor(view, names).at(-1)?.settings;
-  const all = ofDeployment === undefined ? wishes : [...wishes, ofDeployment];
+  const all = ofDeployment === undefined ? requests : [...requests, ofDeployment];
   if (all.length === 0) return { volumes, created, users, settings: undefined, askedBy };
   const keepMs = Math.max(...all.map((each) => each.keepMs ?? 0));
   const settings = {
@@ -87,7 +87,7 @@ export function whyNoSource(view: View, { volumes }: ConsistencyGroup): string |
     if (blockedReason !== undefined)
       return `Volume ${name} ${blockedReason}. ${recoveryOptions(view, volume).join(" ")}`;
     if (isNodeLost(view, nodeId))
-      return `Volume ${name} is on ${placeOf(view, nodeId)}.${failoverAdvice(view, volume)}`;
+      return `Volume ${name} is on ${nodeStateText(view, nodeId)}.${failoverAdvice(view, volume)}`;
   }
   const nodeIds = [...new Set(volumes.map(({ nodeId }) => nodeId))];
   if (nodeIds.length === 1) return undefined;

@@ -2,7 +2,7 @@ import { executorFor, volumeNamed } from "@waggle/swarm-state";
 import type { ImageRequest, Node, Task, View } from "@waggle/swarm-state";
 import { artifactsOf, bundlesOf, imageRequestOf, withDeadline } from "@waggle/swarm-state/internal";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { usersOf } from "../../../planner/volumes/pins.ts";
+import { consumersOf } from "../../../planner/volumes/pins.ts";
 import { usableCopyOf } from "../../../rules/standby.ts";
 import { namedNode } from "../../../rules/format.ts";
 import {
@@ -53,7 +53,7 @@ export function createStandbyImageLoader({
     describe: (name, view) =>
       `load the images for a failover of volume ${name} on node ${namedNode(view, standbyNodeOf(view, name)?.id ?? "").name}`,
     concerns: (name, { services }, view) =>
-      usersOf(view, name).some(({ serviceId }) => services.some(({ id }) => id === serviceId)),
+      consumersOf(view, name).some(({ serviceId }) => services.some(({ id }) => id === serviceId)),
     allKeys: (view) => Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name),
     // Every standby copy updates the volume object, and so triggers a check of its images.
     keysOf: ({ object }) =>
@@ -80,7 +80,7 @@ function standbyNodeOf(view: View, name: string): Node | undefined {
 
 /** The tasks whose containers run with the volume. */
 function containersOf(view: View, name: string): Task[] {
-  return usersOf(view, name).filter(
+  return consumersOf(view, name).filter(
     (task) =>
       task.status.state === "running" && executorFor(task.spec.container.image) === "docker",
   );

@@ -3,7 +3,7 @@ import type { StandbyCopy, StandbySettings, Volume } from "@waggle/swarm-state";
 import { requireObject } from "../../../require.ts";
 import type { WantedPoint } from "../../../rules/deployment-points.ts";
 import { MOVE_ERROR_CHARS_MAX, STANDBY_CHECK_MS } from "../limits.ts";
-import { failed } from "../moving.ts";
+import { permanentError } from "../moving.ts";
 import { checkNode, checkStores } from "./check.ts";
 import { chooseTarget, hasNewCandidate, currentTarget } from "./choose.ts";
 import { copyGroup } from "./copy.ts";
@@ -54,7 +54,7 @@ export async function maintainStandby(run: StandbyRun, retries: RetryState): Pro
       return point ? startAtMs : Math.min(startAtMs, retries.checkStoresAtMs);
 
     if (point === undefined) await makeCopy(run, standby);
-    else await run.moments.takePart(run, point, (moment) => makeCopy(run, standby, moment));
+    else await run.moments.participate(run, point, (moment) => makeCopy(run, standby, moment));
     retries.noteSuccess();
     return clock.now();
   } catch (error) {
@@ -99,7 +99,9 @@ async function makeCopy(
 
   const kept = await fetchPoints(run, { node: target, storeId }, settings);
   if (point !== undefined && kept === undefined)
-    throw failed(`node ${hostnameOf(target)} keeps no points in time. It needs this release`);
+    throw permanentError(
+      `node ${hostnameOf(target)} keeps no points in time. It needs this release`,
+    );
   await recordCopy(run, chosen, copy, { startMs, comparedAtMs, points: kept });
 }
 
@@ -111,9 +113,9 @@ function goodCopyOf(run: StandbyRun, volume: Volume): StandbyCopy | undefined {
     ({ standby, sinceMs }) => (standby?.copy?.source?.sinceMs ?? sinceMs) !== sinceMs,
   );
   if (isOfEarlierPin || copy.isDamaged === true || hasNewCandidate(run, volume)) return undefined;
-  const isInPresentStore = copy.storeId === currentTarget(run, volume)?.storeId;
+  const isInCurrentStore = copy.storeId === currentTarget(run, volume)?.storeId;
   const isNodeDown = run.store.view().get("node", copy.nodeId)?.status.state === "down";
-  return isInPresentStore && !isNodeDown ? copy : undefined;
+  return isInCurrentStore && !isNodeDown ? copy : undefined;
 }
 
 /** When all files of this store were last compared with the volumes. `undefined` if the next copy must do that. */

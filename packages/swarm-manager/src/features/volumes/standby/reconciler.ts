@@ -8,7 +8,7 @@ import {
 } from "@waggle/swarm-state/internal";
 import { deepEqual } from "../../../internal/deep-equal.ts";
 import type { LeaderContext, LeaderReconciler } from "../../../loop/reconcilers.ts";
-import { groupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
+import { consistencyGroupOf, volumesOf } from "../../../planner/volumes/consumers.ts";
 import { awaitedPointFor, wantedPointOf } from "../../../rules/deployment-points.ts";
 import { changesOnlyStandby } from "../../../rules/standby.ts";
 import { STANDBY_CHECK_MS, CONCURRENT_STANDBY_COPIES_MAX } from "../limits.ts";
@@ -37,7 +37,7 @@ class StandbyReconciler implements LeaderReconciler {
   readonly #retries = new Map<string, RetryState>();
   /** Aborts the current run of a group, by the name of each of its volumes. */
   readonly #runs = new Map<string, AbortController>();
-  readonly #moments = new CopyCoordinator((name) => this.#enqueue?.(name));
+  readonly #coordinator = new CopyCoordinator((name) => this.#enqueue?.(name));
   #enqueue: ((name: string) => void) | undefined;
 
   constructor(context: StandbyContext) {
@@ -61,10 +61,14 @@ class StandbyReconciler implements LeaderReconciler {
   }
 
   allKeys(view: View): string[] {
-    const asking = [...view.listBy("service", "label", STANDBY_EVERY_LABEL)];
+    const requestingServices = [...view.listBy("service", "label", STANDBY_EVERY_LABEL)];
     const names = Array.from(view.listBy("volume", "state", "standby"), ({ name }) => name);
     const wanted = [...view.list("stack")].flatMap((stack) => wantedPointOf(stack)?.volumes ?? []);
-    return [...names, ...wanted, ...asking.flatMap((service) => volumesOf(view, service))];
+    return [
+      ...names,
+      ...wanted,
+      ...requestingServices.flatMap((service) => volumesOf(view, service)),
+    ];
   }
 
   keysOf(change: Change, view: View): string[] {
@@ -88,7 +92,7 @@ class StandbyReconciler implements LeaderReconciler {
     const wanted = change.type === "delete" ? undefined : wantedPointOf(stack);
     const before = wantedPointOf(change.type === "update" ? (change.previous as Stack) : stack);
     if (deepEqual(wanted, before)) return [];
-    this.#moments.end(stack.id);
+    this.#coordinator.end(stack.id);
     return [...(wanted?.volumes ?? []), ...(before?.volumes ?? [])];
   }
 
@@ -122,7 +126,7 @@ class StandbyReconciler implements LeaderReconciler {
     this.#retries.delete(name);
     if (volume === undefined || understoodVersion(view) < STANDBYS_SINCE) return undefined;
 
-    const volumes = volume.nodeId === "" ? [volume] : groupOf(view, volume);
+    const volumes = volume.nodeId === "" ? [volume] : consistencyGroupOf(view, volume);
     const [first = volume] = volumes;
     const isFirst = first.name === name;
     if (!isFirst) this.#enqueue?.(first.name);
@@ -143,7 +147,7 @@ class StandbyReconciler implements LeaderReconciler {
     for (const { name } of group.volumes) this.#runs.set(name, ended);
     try {
       return await maintainStandby(
-        { ...this.#context, group, moments: this.#moments, ended },
+        { ...this.#context, group, moments: this.#coordinator, ended },
         retries,
       );
     } finally {

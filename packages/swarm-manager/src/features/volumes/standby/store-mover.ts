@@ -42,7 +42,7 @@ export function createStoreMover({
     allKeys,
     keysOf: (change, view) => {
       if (change.object.kind === "volume") return storeIdsOf(change.object);
-      return changesPlaces(change) ? allKeys(view) : [];
+      return affectsPlacement(change) ? allKeys(view) : [];
     },
     reconcile: async (storeId, signal) => {
       const ended = new AbortController();
@@ -57,7 +57,7 @@ function storeIdsOf({ standby }: Volume): string[] {
   return [...pointStoresOf(standby), ...sources].map(({ storeId }) => storeId);
 }
 
-function changesPlaces(change: Change): boolean {
+function affectsPlacement(change: Change): boolean {
   const { object } = change;
   if (object.kind !== "node") return object.kind === "cluster";
   const factsOf = (node: Node): unknown[] => [

@@ -16,7 +16,7 @@ import type { Model } from "../model.ts";
 import type { Changes, RelayChange } from "../types.ts";
 
 /** Filters a change: drops invalid items, and new items that would exceed a limit. `refusal` gives the reason for one of the dropped items. */
-export async function acceptedPart(
+export async function filterChange(
   wanted: RelayChange,
   model: Model,
 ): Promise<{ readonly change: RelayChange; readonly refusal: string | undefined }> {

@@ -16,7 +16,7 @@ import type { LocalProcesses } from "./processes/local-processes.ts";
 import type { TaskSockets } from "./socket/task-sockets.ts";
 
 /** Shared by all controllers of an executor. */
-export interface ExecutorParts {
+export interface DockerDependencies {
   readonly engine: EngineClient;
   readonly watch: EngineWatch;
   readonly processes: LocalProcesses;

@@ -4,14 +4,14 @@ import { systemDisk } from "@waggle/node/internal";
 import { tryProgram } from "./system.ts";
 
 /** Matches Node.js paths that survive an update. Elsewhere, an update often removes a folder named after the version. */
-const LASTING = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
+const STABLE_NODEJS_PATH = /^\/usr\/(?:local\/)?bin\/[^/]+$/;
 
 /**
  * Resolves to a Node.js executable that survives an update of the machine's Node.js. Usually that is a copy in `folder`, which the user accounts of tasks can execute too.
  *
  * @param given - The path by which Node.js was started.
  */
-export async function provideNode(
+export async function ensureNodeJs(
   folder: string,
   given: string,
   real = process.execPath,
@@ -20,7 +20,7 @@ export async function provideNode(
   const staged = `${own}.new`;
   if (given === own) return own;
   if (given !== staged) {
-    if (LASTING.test(real)) return real;
+    if (STABLE_NODEJS_PATH.test(real)) return real;
     // Nix deletes the libraries that a copy would need.
     if (real.startsWith("/nix/")) return given;
     await mkdir(dirname(own), { recursive: true });

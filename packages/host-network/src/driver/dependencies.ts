@@ -1,17 +1,17 @@
 import type { HostCapabilities } from "../capabilities.ts";
 import type { HostNetworkClock } from "../clock.ts";
 import type { HostConfig } from "../core/config.ts";
-import type { HostNetworkLogger, NameStandInOptions } from "../options.ts";
+import type { HostNetworkLogger, FallbackDnsOptions } from "../options.ts";
 import type { HostSystem } from "../system.ts";
 import type { Underlay } from "./underlay.ts";
 
 /** The dependencies of a {@link HostNetworkDriver}. */
-export interface HostNetworkParts {
+export interface HostNetworkDependencies {
   readonly config: HostConfig;
   readonly capabilities: HostCapabilities;
   /** DNS servers for external names. `undefined`: those of the host. */
   readonly resolvers: readonly string[] | undefined;
-  readonly standIn: NameStandInOptions | undefined;
+  readonly standIn: FallbackDnsOptions | undefined;
   readonly system: HostSystem;
   readonly clock: HostNetworkClock;
   readonly logger: HostNetworkLogger;
