@@ -64,7 +64,7 @@ export interface Swarm {
   recover(request?: RecoveryRequestJson, options?: CallOptions): Promise<RecoveryJson>;
   /** Downloads an encrypted backup. The timeout applies to each chunk. */
   backup(options?: BackupOptions): AsyncIterable<Uint8Array>;
-  /** Records that a backup was written completely. Earlier managers respond with status 404. Optional for wrappers. */
+  /** Records that a backup was written completely. Managers on an older release respond with status 404. Optional for wrappers. */
   recordBackup?(
     options?: CallOptions & { readonly withVolumes?: boolean | undefined },
   ): Promise<void>;

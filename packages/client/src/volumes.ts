@@ -113,7 +113,7 @@ export interface Volumes extends Partial<LaterVolumeMethods> {
 interface LaterVolumeMethods {
   /** Starts a move to the standby copy of the volume, and of those that were copied with it. Their tasks lose all later writes. */
   failover(name: string, options?: VolumeFailoverOptions): Promise<PinnedVolumeJson>;
-  /** Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout applies to each chunk. Earlier managers respond with status 404. */
+  /** Exports a consistent snapshot of volumes on one node. For each volume, it yields a record with the name and then a tar archive. Volumes that no task has created yet are omitted. The timeout applies to each chunk. Managers on an older release respond with status 404. */
   exportTogether(
     names: readonly string[],
     options?: VolumeSnapshotOptions,

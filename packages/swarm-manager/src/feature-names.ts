@@ -1,7 +1,7 @@
 // The names that users know for the kinds and fields of the state, for error messages.
 
 /**
- * Features by object kind, in the plural. For a write that an earlier leader does not know, the kind is the end of the
+ * Features by object kind, in the plural. For a write that a leader on an older release does not know, the kind is the end of the
  * method's name in lower case.
  */
 const KINDS: Readonly<Record<string, string>> = {

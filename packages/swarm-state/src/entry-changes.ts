@@ -60,6 +60,6 @@ function checkLogged(object: unknown): void {
 /** Sets an object's `specIndex`. A shallow copy is enough, since all nested values are frozen. */
 function withSpecIndex(object: SwarmObject, before?: SwarmObject): SwarmObject {
   if (object.specIndex === undefined || before === undefined) return object;
-  // The entry did not change the spec. Its own specIndex may be provisional, so take the stored one.
+  // An entry carries a specIndex only if it left the spec unchanged. That value may be provisional, so take the stored one.
   return Object.freeze({ ...object, specIndex: before.specIndex ?? before.version });
 }

@@ -7,7 +7,7 @@ import { formatTime } from "../format.ts";
 import { LastOutput } from "../logs/last-output.tsx";
 import { ErrorText, Panel } from "./basics.tsx";
 
-/** Matches the advice to read a task's logs, which the page shows inline. Earlier managers suggest `docker`. */
+/** Matches the advice to read a task's logs, which the page shows inline. Managers on an older release suggest `docker`. */
 const READ_OUTPUT = /`(?:docker|swarm-node) service logs (\w{25})`/;
 
 const EXPLAIN = {
@@ -21,6 +21,7 @@ const EXPLAIN = {
 export function Explanation(props: {
   readonly kind: keyof typeof EXPLAIN;
   readonly id: string;
+  /** A refetch key: the explanation is reloaded whenever it changes. */
   readonly revision: string | number;
   /** Whether the user may read the output of the object's tasks. */
   readonly showsOutput: boolean;

@@ -138,7 +138,7 @@ export interface StackChangeJson {
   readonly Details: readonly string[];
   /** How many running tasks are replaced. */
   readonly Restarts: number;
-  /** Present if the service has no running task for a while. Earlier managers do not report it. */
+  /** Present if the service has no running task for a while. Managers on an older release do not report it. */
   readonly Outage?: StackOutageJson | undefined;
 }
 

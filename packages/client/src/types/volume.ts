@@ -142,7 +142,7 @@ export interface WaitingTaskJson {
 /** A local volume whose tasks run only on its node; or a host path, named `SERVICE.SLOT:PATH`. Not part of Docker's API. */
 export interface PinnedVolumeJson {
   readonly Name: string;
-  /** Absent if the volume was released. */
+  /** Absent if the volume was released (unpinned from its node). */
   readonly Node?: VolumeNodeJson | undefined;
   /** When the volume was pinned to its node, or its data there was last replaced. Absent from earlier releases. */
   readonly Since?: string | undefined;

@@ -12,7 +12,7 @@ export const FORWARDING = {
 
 interface ForwardingDependencies {
   readonly system: HostSystem;
-  /** The elements of each set have the name of that set as their subject. */
+  /** The host's network resources. For an element of an nftables set, `subject` is the set's name. */
   readonly resources: ResourceSet;
 }
 
@@ -28,7 +28,7 @@ export function adoptForwarding(
 }
 
 /**
- * Enables IP forwarding on this host, which members need as their gateway. If it was disabled, the host must still not
+ * Enables IP forwarding on this host, which is the gateway for the tasks attached to its networks. If it was disabled, the host must still not
  * forward packets between its other devices, so these are added to the set.
  */
 export async function startForwarding(

@@ -12,6 +12,7 @@ import { firewallsIn, SwarmFirewalls } from "./swarm-firewalls.ts";
 
 /** A machine that joins a swarm, or is in it already. */
 export interface AdmissionRequest {
+  /** The remote shell on the joining machine. */
   readonly login: RemoteShell;
   /** The node id. Empty before it joins. */
   readonly nodeId: string;
@@ -28,7 +29,7 @@ export interface AdmissionRequest {
 /**
  * Opens the firewalls between the swarm and all addresses that the machine may take, and runs `enter`. Then closes them for
  * those that it has not taken.
- * @param enter - Gets a function to call when another node has moved.
+ * @param enter - Joins the swarm. If it changes an existing node's address, it calls `reopen` to update the firewalls.
  */
 export async function admit(
   { login, nodeId, nodeAddress, addresses, advertiseAddr, listenAddr, openPorts }: AdmissionRequest,

@@ -49,7 +49,7 @@ const WIREGUARD_PORT = 4788;
 
 /** Returns a node's ports, or the defaults if there is no node or the managers run an earlier release. */
 export function portsOf(node: NodeJson | undefined): Ports {
-  // Earlier managers have no description of a node that has never connected.
+  // Managers on an older release have no description of a node that has never connected.
   const description = node?.Description;
   const ports = description?.WagglePorts;
   return {

@@ -28,7 +28,7 @@ export function firstAddress({ inner, outer }: Addresses): string | undefined {
   return [inner, outer].find((ip) => ip !== undefined && isPublicAddress(ip)) ?? inner;
 }
 
-/** The addresses that a joining node tries in order. `undefined` is the one from which it reaches a manager. */
+/** The addresses that a joining node tries in order. `undefined` means auto-detection: the source address of its connection to a manager. */
 export function joinAddresses(
   { inner = "", outer }: Addresses,
   managers: readonly string[],

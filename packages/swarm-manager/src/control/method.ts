@@ -63,7 +63,7 @@ export type WriteMethods<T> = {
     /** Validates the response. Absent if the method returns nothing. */
     readonly answer?: Check<ResultOf<T[K]>>;
     readonly run: (context: ControlContext, request: RequestOf<T[K]>) => Promise<ResultOf<T[K]>>;
-    /** State version of the release that added the method. Earlier leaders do not know it. Absent means 1. */
+    /** State version of the release that added the method. Leaders on an older release do not know it. Absent means 1. */
     readonly since?: number;
     /** Timeout for the leader's response, if the method takes longer than a write. */
     readonly timeoutMs?: number;

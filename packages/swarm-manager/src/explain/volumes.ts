@@ -86,7 +86,7 @@ function unconfirmedPinDetails(view: View, volume: Volume): string[] {
   return [...copyScanLines(view, volume), ...failure];
 }
 
-/** Explains why the task of a released volume waits: it could run only on nodes with an older copy. */
+/** Explains why the task of an unpinned (released) volume waits: it could run only on nodes with an older copy. */
 function explainOlderCopy(
   view: View,
   task: Task,

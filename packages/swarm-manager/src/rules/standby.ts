@@ -92,7 +92,7 @@ export function usableCopyOf(view: View, { nodeId, standby }: Volume): StandbyCo
   return view.get("node", copy.nodeId) && copy;
 }
 
-/** Whether the volume's pin can safely be released. After a release, the next task would get an empty volume, and its copy would replace the standby copy. */
+/** Whether the volume can safely be unpinned. Afterwards, the next task would get an empty volume, and its copy would replace the standby copy. */
 export function isReleasable(view: View, volume: Volume): boolean {
   return volume.standby?.settings === undefined || usableCopyOf(view, volume) === undefined;
 }

@@ -1,4 +1,4 @@
-// Compares and copies values field by field. Inputs of a schema need not be JSON data.
+// Compares and copies values field by field. The values may be unvalidated input, which need not be JSON data.
 import { PLAIN_DEPTH_MAX } from "../limits.ts";
 
 /** The path to a nested value. Numbers are array indexes. */
@@ -126,7 +126,7 @@ export function pathsOf(value: unknown, path: Path = []): Path[] {
   ]);
 }
 
-/** Returns a test of whether JSON data has a part at `path`, at any position. */
+/** Returns a predicate that tests whether its argument equals a value at `path`. An array index in `path` matches every index. */
 export function hasPartAt(value: unknown, path: Path): (part: unknown) => boolean {
   const parts = partsAt(value, path);
   const exact = new Set(parts);

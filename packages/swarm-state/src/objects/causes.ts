@@ -39,7 +39,7 @@ const STOP_CAUSES = [
  * - `duplicate`: an update left two tasks in its replica, and the other one stays
  * - `job-restarted`: it belongs to an earlier run of its job
  * - `job-completed`: another task of its replica has completed, or the run of its scheduled job is over
- * - `volume`: its volume is moved, replaced or released
+ * - `volume`: its volume is moved, replaced or released (unpinned)
  */
 export type StopCause = (typeof STOP_CAUSES)[number];
 

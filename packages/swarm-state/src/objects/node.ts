@@ -121,7 +121,7 @@ export interface NodeDescription {
   readonly overlayMtu?: number | undefined;
   /** The host's IPv4 routes, which new networks must not shadow. Reported only by nodes with overlay networks. */
   readonly hostRoutes?: readonly HostRoute[] | undefined;
-  /** The same for IPv6. Earlier managers accept only IPv4 in `hostRoutes`. */
+  /** The same for IPv6. Managers on an older release accept only IPv4 in `hostRoutes`. */
   readonly ipv6HostRoutes?: readonly HostRoute[] | undefined;
   /** Absent if the node does not support certificates. Only nodes with this field get `trust` messages. */
   readonly tls?: NodeTls | undefined;

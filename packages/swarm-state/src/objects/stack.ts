@@ -102,7 +102,7 @@ export interface Deployment {
   readonly data?: DeploymentData | undefined;
   /** Only in the history: it ended before it reached a service or replaced data. */
   readonly isUntouched?: boolean | undefined;
-  /** Once it has succeeded: the deployments in which its jobs ran. Its services need their effects. */
+  /** The numbers of the deployments in which this deployment's jobs ran, set once it has succeeded. Its services need their effects. */
   readonly jobsRanIn?: readonly number[] | undefined;
   readonly failure?: DeploymentFailure | undefined;
 }

@@ -183,7 +183,7 @@ export const standbySchema: Schema<VolumeStandby> = record<VolumeStandby>({
     record<StandbyProblem>({
       message: longText,
       sinceMs: number(),
-      // These fields need no new state version: an earlier leader replaces the whole problem. A later one may know more reasons.
+      // These fields need no new state version: a leader on an older release replaces the whole problem. A later one may know more reasons.
       reason: optional(shortText as Schema<TaskAccessErrorReason>),
       nodeId: optional(objectId),
     }),

@@ -3,7 +3,7 @@ import { KINDS, type SwarmObject } from "./object.ts";
 
 /**
  * The state version that this release understands. It increases when a release adds a kind of object, a field of a spec
- * or a value that earlier managers would reject or lose. New content is refused until all managers of the swarm
+ * or a value that managers on an older release would reject or lose. New content is refused until all managers of the swarm
  * understand it; see `Cluster.stateVersion`.
  */
 export const STATE_VERSION = 17;

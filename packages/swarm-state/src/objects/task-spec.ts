@@ -77,7 +77,7 @@ const resourceAmounts = record<ResourceAmounts>({
 export const containerSpecSchema: Schema<ContainerSpec> = {
   ...containerFieldsSchema,
   newest: (container) => {
-    // An earlier leader would assign such a process to a node that ignores the field.
+    // A leader on an older release would assign such a process to a node that ignores the field.
     const path = firstFieldWithFeature(container);
     const newest = containerFieldsSchema.newest?.(container);
     return path === undefined || (newest?.stateVersion ?? 1) > 5

@@ -100,7 +100,7 @@ export interface Volume extends ObjectWithoutSpec {
   readonly kind: "volume";
   /** As in the Docker Engine; `SERVICE.SLOT:PATH` for a host path. The id follows from it; see {@link volumeId}. */
   readonly name: string;
-  /** The node that holds the data, which may since have been removed. Empty if the volume was released, so that its next task chooses a node. */
+  /** The node that holds the data, which may since have been removed. Empty if the volume was released (unpinned), so that its next task chooses a node. */
   readonly nodeId: string;
   /** When `nodeId` was set. Tasks that ran earlier say nothing about the data. */
   readonly sinceMs: number;

@@ -28,11 +28,11 @@ export interface NetworkMember {
   /** The node's WireGuard key, if the member is in an encrypted network. */
   readonly hostKey?: string | undefined;
   readonly addresses: readonly NetworkAddress[];
-  /** Empty for a node. An attachment has its own id here, so that earlier agents do not take it for a node. */
+  /** Empty for a node. An attachment has its own id here, so that agents on an older release do not take it for a node. */
   readonly serviceId: string;
   /** DNS names of this member alone, e.g. `web.2.TASKID`. */
   readonly names: readonly string[];
-  /** Only for a task: its host name and the short id of its container. They are separate from `names`, which earlier agents would also resolve in the ingress network. */
+  /** Only for a task: its host name and the short id of its container. They are separate from `names`, which agents on an older release would also resolve in the ingress network. */
   readonly aliases?: readonly string[] | undefined;
   /** Only for a task: the DNS servers of its spec, if it has any. */
   readonly resolvers?: readonly string[] | undefined;

@@ -16,7 +16,7 @@ export interface SiteRoute extends Omit<
   "host" | "check" | "password" | "certificate" | "key"
 > {
   readonly serviceId: string;
-  /** The effective time to hold requests: 0 while the service should have no task. Earlier managers send none. */
+  /** The effective time to hold requests: 0 while the service should have no task. Managers on an older release send none. */
   readonly holdMs?: number | undefined;
   /** The content of the route's secret `password`. */
   readonly htpasswd?: string | undefined;

@@ -56,6 +56,7 @@ export class AnnotationIndex {
 function isFirstOrLast<K>(counts: Map<K, number>, key: K, change: 1 | -1): boolean {
   const before = counts.get(key) ?? 0;
   const count = before + change;
+  // Invariant: every task that is removed was counted when it was added.
   assert(count >= 0, "a removed task was counted");
   if (count === 0) counts.delete(key);
   else counts.set(key, count);

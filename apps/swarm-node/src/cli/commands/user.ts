@@ -108,7 +108,7 @@ async function mentionVariables(
           `${subject}: ${list} lists ${counted(length, "name")}. If they belong to an earlier stack of this name, delete them: \`swarm-node env rm --all -p ${stack}\`.\n`,
         );
     } catch (error) {
-      // The stack was granted, so only warn. Status 404 means an earlier manager release, which stores no variables.
+      // The stack was granted, so only warn. Status 404 means a manager on an older release, which stores no variables.
       if (!isNotFound(error))
         io.err(
           `${subject}, if it has any. See ${list}. This command could not list them: ${describeError(error)}\n`,

@@ -11,7 +11,7 @@ const RETRY_MS = 500;
 /** How long to wait for tasks to stop: longer than the usual grace periods of databases. */
 const WAIT_MS_MAX = 300_000;
 
-/** Deletes a volume, or its old copy on a node. Waits for tasks that still stop. */
+/** Deletes a volume, or its old copy on a node. Waits for tasks that are still stopping. */
 export async function removeVolume(
   client: Client,
   { name, node }: { readonly name: string; readonly node?: string | undefined },
@@ -32,7 +32,7 @@ export async function removeVolume(
   }
 }
 
-/** The names of the volumes that a stack has created, and of its pinned paths. */
+/** The names of the volumes that a stack has created, and of its bind-mount paths that are pinned to a node. */
 export async function listStackVolumes(client: Client, stack: string): Promise<string[]> {
   const services = await listStackServices(client, stack);
   return (await client.volumes.list({ all: true }))
@@ -60,7 +60,7 @@ export async function removeStackWithVolumes(
   await removeEach(names, { out }, (name) => removeVolume(client, { name }, io));
 }
 
-/** Whether the service creates this volume. Used where the pin names no stack: for global services and earlier releases. An external volume has no label. */
+/** Whether the service creates this volume. Used where the volume's record names no stack: for global services and earlier releases. An external volume has no label. */
 function createsVolume({ Spec }: ServiceJson, name: string): boolean {
   const stack = Spec.Labels[STACK_LABEL];
   return (

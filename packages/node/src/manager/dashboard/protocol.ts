@@ -82,7 +82,7 @@ export interface TaskRow {
   readonly desired: "ready" | "running" | "shutdown" | "remove";
   readonly hasEnded: boolean;
   readonly specVersion: number;
-  /** When it reached its state. */
+  /** When the task entered its current state. */
   readonly atMs: number;
   readonly error?: string | undefined;
   readonly exitCode?: number | undefined;

@@ -5,7 +5,7 @@ import { EngineApiError } from "@waggle/engine-api";
 import type { AuthenticatedClient } from "./authenticator.ts";
 
 /**
- * Connects pages to commands in tasks. The Engine API uses one connection for both directions, which a browser cannot do.
+ * Connects browser tabs to exec sessions in tasks. The Engine API uses one connection for both directions, which a browser cannot do.
  * So one response carries the output, and further requests carry the input.
  */
 export class Terminals {

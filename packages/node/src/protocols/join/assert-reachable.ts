@@ -13,7 +13,7 @@ export interface ReachabilityOptions {
   readonly manager: Pick<Manager, "managers">;
   /** Rejects with the reason if nothing listens at the address. */
   readonly probe: (address: string) => Promise<void>;
-  /** Whether a manager at this IP address reaches nodes on the loopback of this machine. */
+  /** Whether the IP address belongs to this machine, so that a node there can reach its loopback addresses. */
   readonly isThisMachine: (host: string) => boolean;
 }
 

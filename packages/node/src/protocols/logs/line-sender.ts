@@ -83,6 +83,7 @@ export class BatchSender implements LineSender {
     this.#acknowledge(0);
   }
 
+  /** Sets the number of unacknowledged frames, and wakes the waiting sender. */
   #acknowledge(inFlight: number): void {
     this.#inFlight = inFlight;
     const { resolve } = this.#acknowledged;

@@ -12,7 +12,7 @@ const requestSchema = z.object({
   follow: z.boolean(),
   tail: z.number().int().nonnegative().optional(),
   sinceMs: z.number().optional(),
-  /** Only lines that contain it. Earlier nodes ignore it. */
+  /** Only lines that contain it. Nodes on an older release ignore it. */
   text: z.string().max(LOG_SEARCH_TEXT_BYTES_MAX).optional(),
   /**
    * How many frames may be unacknowledged. Setting it enables frames with multiple lines. Managers up to version 0.1
@@ -21,7 +21,7 @@ const requestSchema = z.object({
   framesInFlight: z.number().int().min(1).max(LOG_FRAMES_IN_FLIGHT_MAX).optional(),
   /** Whether to send first how many lines exist. Only with `framesInFlight`. */
   backlog: z.boolean().optional(),
-  /** Whether the client reads attributes. Only with `framesInFlight`. Earlier nodes ignore it, and send none. */
+  /** Whether the client reads attributes. Only with `framesInFlight`. Nodes on an older release ignore it, and send none. */
   attributes: z.boolean().optional(),
 });
 

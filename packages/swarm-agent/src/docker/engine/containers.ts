@@ -73,7 +73,7 @@ export async function killContainer(engine: EngineClient, name: string): Promise
     .catch(ignoring(hasEnded));
 }
 
-/** Kills and removes the container with its anonymous volumes, unless `keepsVolumes` is set. Does nothing if it does not exist. */
+/** Kills and removes the container. Also removes its anonymous volumes, unless `keepsVolumes` is set. Does nothing if it does not exist. */
 export async function removeContainer(
   engine: EngineClient,
   name: string,

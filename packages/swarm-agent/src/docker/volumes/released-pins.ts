@@ -10,7 +10,7 @@ function fileOf(volume: EngineVolume): string {
   return join(dirname(volume.mountpoint), "waggle-left");
 }
 
-/** Records that a pin of the volume to this node was released. */
+/** Records that the volume was unpinned from this node. */
 export async function recordReleasedPin(
   volume: EngineVolume,
   { sinceMs, to }: VolumeDeparture,

@@ -21,7 +21,7 @@ import { causeCodesOfNode, causeCodesOfService, isCrash } from "./causes.ts";
 import { ALERT_AFTER_MS, ALERT_LINE_MAX, ALERT_SWEEP_MS_PER_OBJECT } from "./limits.ts";
 import { isLost, isRetired, lostNodeOfFinding, lostNodeOfStack } from "./lost-nodes.ts";
 
-/** The parts of the leader's context that alerts use. */
+/** The leader's context, extended with what alerts need. Every feature's reconciler receives it. */
 export interface AlertContext
   extends LeaderContext, Pick<ControlContext, "managers" | "membership"> {
   /** Resolves when a quorum has confirmed the leader. */

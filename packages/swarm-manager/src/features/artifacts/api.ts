@@ -2,7 +2,7 @@ import type { BlobReference } from "@waggle/swarm-state";
 
 /** Writes that record which images and bundles the managers store on disk. All calls are idempotent. */
 export interface ArtifactWrites {
-  /** Records that these managers have the blobs, of which the first is the manifest. They must be a majority. */
+  /** Records that these managers have the blobs, of which the first is the manifest. The listed managers must form a majority. */
   createArtifact(request: {
     readonly blobs: readonly BlobReference[];
     readonly holders: readonly string[];

@@ -98,7 +98,7 @@ function tryStep(context: WriteContext, step: DeploymentStep): EndStep | undefin
     const { tx, rollout } = context;
     const failure = { service: subjectOf(step), message: error.message };
     if (step.type === "create-network") return { type: "end", failure };
-    // A failed rollback has no fallback, so its refused write is retried. That gives the user time to remove the cause.
+    // A failed rollback has no older revision to return to (at most it switches images), so its refused write is retried. That gives the user time to remove the cause.
     const change: Partial<ServiceProgress> =
       step.type === "write" && rollout.isRollback
         ? { obstacle: error.message, retryAtMs: tx.nowMs + REFUSED_WRITE_RETRY_MS }
@@ -130,7 +130,7 @@ export function applyStep(context: WriteContext, step: Exclude<DeploymentStep, E
       updateStackService(context, step.service, { spec: step.service.spec });
       break;
     case "replace":
-      // Its replica is then without a task. The write of the service makes the orchestrator notice that.
+      // Removing the task leaves its slot empty. The write of the service makes the orchestrator notice that.
       tx.update({ ...step.task, desiredState: "remove", mayStay: undefined });
       tx.update(requireObject(tx, "service", step.task.serviceId));
       record(context, name, { state: "updating" });
@@ -139,7 +139,7 @@ export function applyStep(context: WriteContext, step: Exclude<DeploymentStep, E
       record(context, name, step.change);
       break;
     case "remove":
-      // The service may be deleted already: each service that conflicts with it yields a step to remove it.
+      // The service may be deleted already: several services of the revision can each request the removal of the same old service.
       if (tx.get("service", step.service.id) !== undefined) tx.delete("service", step.service.id);
       record(context, name, { serviceId: undefined });
   }
@@ -222,7 +222,7 @@ function writeMixed({ tx, newId }: WriteContext, { content, keptImages }: MixedR
 
 /**
  * Holds back the steps that change services while an earlier job runs. At the deadline, a deployment fails. A rollback
- * first restores the other services. Neither stops the job.
+ * restores the other services, and then fails too. Neither stops the job.
  */
 function holdForJobs(rollout: Rollout, times: DeploymentTimes, next: NextSteps): NextSteps {
   const jobs = awaitedJobs(rollout);

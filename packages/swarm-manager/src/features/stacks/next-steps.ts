@@ -27,6 +27,7 @@ export type DeploymentStep =
   | {
       readonly type: "end";
       readonly failure?: DeploymentFailure | undefined;
+      /** Skips the rollback that would follow the failure. */
       readonly isFinal?: true;
     };
 

@@ -18,7 +18,7 @@ export interface DeploymentTimes {
   /** When the deployment began. */
   readonly beganAtMs: number;
   readonly timeoutMs: number;
-  /** No deadline ends before this time. */
+  /** The end of a new leader's grace period. No deployment deadline expires before it. */
   readonly graceUntilMs: number;
 }
 

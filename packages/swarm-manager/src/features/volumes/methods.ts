@@ -82,7 +82,7 @@ export const volumeFailovers: WriteMethods<VolumeFailovers> = {
   failoverVolume: {
     request: record<VolumeFailoverRequest>({
       name: anyText,
-      // An earlier leader would start from another copy than the one that the user has chosen.
+      // A leader on an older release would start from another copy than the one that the user has chosen.
       storeId: optional(requestId, { since: POINTS_SINCE }),
       allowDamage: optional(flag),
       alone: optional(flag),
@@ -122,7 +122,7 @@ export const volumeRestores: WriteMethods<VolumeRestores> = {
       nodeId: optional(requestId),
       only: optional(flag),
       alone: optional(flag),
-      // An earlier leader would take only one member back.
+      // A leader on an older release would take only one member back.
       members: optional(list(record({ name: anyText, point: anyText }), CLUSTER_MEMBERS_MAX), {
         since: MOMENTS_SINCE,
       }),

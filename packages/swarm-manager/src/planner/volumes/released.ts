@@ -5,14 +5,14 @@ import { isAvailable } from "../task-predicates.ts";
 import { copiesOf, mayDiffer } from "./copies.ts";
 import type { VolumePins } from "./pins.ts";
 
-/** What a released volume has left on its former nodes. */
+/** What an unpinned (released) volume has left on its former nodes. */
 interface LeftCopies {
   /** The node of the copy that was in use last. */
   readonly latest: Node;
   readonly olderNodeIds: readonly string[];
 }
 
-/** Finds the copies left on former nodes. Returns `undefined` unless the volume was released, has no new node yet, and a former node still has it. */
+/** Finds the copies left on former nodes. Returns `undefined` unless the volume was unpinned, has no new node yet, and a former node still has it. */
 export function leftCopiesOf(pins: VolumePins, name: string): LeftCopies | undefined {
   const { nodeIds, copies } = pins.locationOf(name);
   return nodeIds.length > 0 || copies !== undefined ? undefined : formerCopiesOf(pins.view, name);
@@ -30,8 +30,8 @@ function formerCopiesOf(view: View, name: string): LeftCopies | undefined {
 }
 
 /**
- * Filters nodes after a volume's release. The next task of a released volume goes to the data that were in use last, if it can run there. Otherwise it starts empty,
- * as the release allows. It never gets an older copy by chance, because that would look like the right data.
+ * Filters nodes for an unpinned volume. Its next task goes to the data that were in use last, if it can run there. Otherwise it starts empty,
+ * which unpinning permits. It never gets an older copy by chance, because that would look like the right data.
  */
 export function releasedVolumeFilters(
   pins: VolumePins,

@@ -18,7 +18,7 @@ export function validateRoutes(view: View, spec: ServiceSpec, owner: RouteOwner)
   validateRoutePortsKept(view, spec, owner);
 }
 
-/** Rejects published ports that routes need. Nodes give a published port to its service. So publishing port 80 or 443 would end the routes of all others. */
+/** Rejects published ports that routes need. Published ports take priority over routes, so publishing port 80 or 443 would break the routes of all other services. */
 function validateRoutePortsKept(view: View, spec: ServiceSpec, owner: RouteOwner): void {
   const before = publishedBy(view.get("service", owner.serviceId)?.spec);
   const added = publishedBy(spec).filter((port) => !before.includes(port));
