@@ -36,7 +36,7 @@ const app: Layers = [
   ["backup.ts", "deploy", "doctor", "remote", "systemd"],
   ["demo", "machine"],
   "cli",
-  ["main.ts", "relay-main.ts", "stand-in-main.ts"],
+  ["main.ts", "relay-main.ts", "fallback-dns-main.ts"],
 ];
 
 const deploy: Layers = [
@@ -111,7 +111,7 @@ const agent: Layers = [
   ["base", "system"],
   ["execution", "files"],
   ["bundles", "disks", "logs"],
-  ["docker", "process", "alone", "dependencies", "session"],
+  ["docker", "process", "isolation", "dependencies", "session"],
   ["options.ts", "space", "worker"],
   "agent.ts",
   ["index.ts", "internal.ts"],

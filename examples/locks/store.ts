@@ -1,6 +1,6 @@
 // The objects of the service, and the rules of locks.
 import { once } from "node:events";
-import type { Tenure } from "@waggle/raft";
+import type { LeadershipTerm } from "@waggle/raft";
 import { defineKind, isStoreError, StoreError } from "@waggle/swarm-state/store";
 import type { ObjectOf, ObjectStore, ObjectTransaction } from "@waggle/swarm-state/store";
 import { z } from "zod";
@@ -43,7 +43,7 @@ function ownLock(tx: Transaction, name: string, owner: string): Lock | undefined
  * The leader deletes a lock after it has seen the same version for the whole `ttl`. So the clocks of members need not agree.
  * A new leader starts to count again, and a deposed one cannot delete a lock that was renewed.
  */
-export async function expireLocks(store: Store, { signal }: Tenure): Promise<void> {
+export async function expireLocks(store: Store, { signal }: LeadershipTerm): Promise<void> {
   const timers = new Map<string, NodeJS.Timeout>();
   const expire = ({ id, version }: Lock) => {
     store

@@ -23,7 +23,7 @@ const { metafile } = await build({
   entryPoints: {
     main: "src/main.ts",
     relay: "src/relay-main.ts",
-    names: "src/stand-in-main.ts",
+    names: "src/fallback-dns-main.ts",
     // The agent looks for it beside its own code.
     "copy-thread": join(packages, "swarm-agent/src/docker/copies/copy-thread.ts"),
   },

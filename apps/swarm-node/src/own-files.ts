@@ -17,7 +17,7 @@ export function nodeProgram(): NodeProgram {
   return {
     version: VERSION,
     relay: commandOf("./relay-main.ts", "./relay.js"),
-    nameStandIn: commandOf("./stand-in-main.ts", "./names.js"),
+    nameStandIn: commandOf("./fallback-dns-main.ts", "./names.js"),
   };
 }
 

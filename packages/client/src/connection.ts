@@ -1,7 +1,7 @@
 import { Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
 import { type Duplex, Readable, type Writable } from "node:stream";
 import { type Clock, systemClock } from "./clock.ts";
-import { reasonOfEarlierRefusal } from "./earlier-releases.ts";
+import { inferLegacyRefusalReason } from "./earlier-releases.ts";
 import {
   type Endpoint,
   type EndpointOptions,
@@ -291,7 +291,7 @@ function parseErrorResponse(
     // Some errors are plain text.
   }
   const sentReason = headers["waggle-reason"] as ClientErrorReason | undefined;
-  const reason = sentReason ?? reasonOfEarlierRefusal(message);
+  const reason = sentReason ?? inferLegacyRefusalReason(message);
   const code = reason === "out-of-sequence" ? "conflict" : "refused";
   return new ClientError(code, message, { status, reason });
 }

@@ -26,21 +26,21 @@ function translate<Reason>(texts: Texts<Reason>, message: string): Reason | unde
 }
 
 /** Derives the reason code for an error response that has none. */
-export function reasonOfEarlierRefusal(message: string): ClientErrorReason | undefined {
+export function inferLegacyRefusalReason(message: string): ClientErrorReason | undefined {
   return translate(REFUSAL_TEXTS, message);
 }
 
 /** The reason of an ended task whose status has none. `error` is `Status.Err`. */
-export function reasonOfEarlierTaskError(error: string): string | undefined {
+export function inferLegacyTaskErrorReason(error: string): string | undefined {
   return translate(TASK_TEXTS, error);
 }
 
 /** The reason of a node's `Swarm.Error` that has none. */
-export function reasonOfEarlierSwarmError(error: string): SwarmInfoJson["ErrorReason"] {
+export function inferLegacySwarmErrorReason(error: string): SwarmInfoJson["ErrorReason"] {
   return translate([[/it was removed from the swarm/, "removed"]], error);
 }
 
 /** The reason of a stack's service whose status has none. */
-export function reasonOfEarlierServiceStatus(message: string): StackServiceStatusJson["Reason"] {
+export function inferLegacyServiceStatusReason(message: string): StackServiceStatusJson["Reason"] {
   return translate([[/^is next$/, "next"]], message);
 }

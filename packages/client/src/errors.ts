@@ -1,4 +1,4 @@
-import { reasonOfEarlierRefusal } from "./earlier-releases.ts";
+import { inferLegacyRefusalReason } from "./earlier-releases.ts";
 import type { ClientErrorReason } from "./types/reasons.ts";
 
 /**
@@ -47,7 +47,7 @@ export class ClientError extends Error {
     this.code = code;
     this.status = options.status ?? 0;
     this.reason =
-      options.reason ?? (this.status === 0 ? undefined : reasonOfEarlierRefusal(message));
+      options.reason ?? (this.status === 0 ? undefined : inferLegacyRefusalReason(message));
     Object.defineProperty(this, brand, { value: true });
   }
 }

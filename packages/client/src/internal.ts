@@ -20,7 +20,7 @@ export {
 export { isContextError } from "./contexts/errors.ts";
 export {
   addToContext,
-  changeMachines,
+  updateContextMachines,
   type Context,
   contextOf,
   credentialsFolder,
@@ -40,7 +40,7 @@ export {
   writeContexts,
 } from "./contexts/store.ts";
 export { writeFileAtomically } from "./contexts/atomic-write.ts";
-export { reasonOfEarlierServiceStatus, reasonOfEarlierSwarmError } from "./earlier-releases.ts";
+export { inferLegacyServiceStatusReason, inferLegacySwarmErrorReason } from "./earlier-releases.ts";
 export { hasReason, messageOf } from "./errors.ts";
 export {
   codeOf,

@@ -1,5 +1,5 @@
 /** A source location: a file and a line in it. */
-export interface Place {
+export interface SourceLocation {
   /** An absolute path. */
   readonly file: string;
   /** Starts at 1. */
@@ -9,7 +9,7 @@ export interface Place {
 /** A non-fatal warning for the author of a project. */
 export interface Notice {
   readonly message: string;
-  readonly place?: Place | undefined;
+  readonly place?: SourceLocation | undefined;
 }
 
 /**
@@ -40,9 +40,14 @@ const brand = Symbol.for("@waggle/compose.ComposeError");
 export class ComposeError extends Error {
   override readonly name = "ComposeError";
   readonly code: ComposeErrorCode;
-  readonly place: Place | undefined;
+  readonly place: SourceLocation | undefined;
 
-  constructor(code: ComposeErrorCode, message: string, place?: Place, options?: ErrorOptions) {
+  constructor(
+    code: ComposeErrorCode,
+    message: string,
+    place?: SourceLocation,
+    options?: ErrorOptions,
+  ) {
     super(formatNotice({ message, place }), options);
     this.code = code;
     this.place = place;

@@ -4,7 +4,9 @@ export {
   formatNotice,
   isComposeError,
   type Notice,
-  type Place,
+  type SourceLocation,
+  /** @deprecated Use `SourceLocation`. */
+  type SourceLocation as Place,
 } from "./errors.ts";
 export { type FileSystem, nodeFileSystem } from "./file-system.ts";
 export { findProject, type ProjectOutline } from "./load/find-project.ts";

@@ -1,4 +1,4 @@
-import { ComposeError, formatNotice, type Notice, type Place } from "./errors.ts";
+import { ComposeError, formatNotice, type Notice, type SourceLocation } from "./errors.ts";
 import type { FileSystem } from "./file-system.ts";
 import {
   CHARACTERS_PER_VALUE,
@@ -31,13 +31,17 @@ export class LoadContext {
   }
 
   /** Records a notice, unless one with the same `key` is already recorded. */
-  notice(message: string, place?: Place, key: string = formatNotice({ message, place })): void {
+  notice(
+    message: string,
+    place?: SourceLocation,
+    key: string = formatNotice({ message, place }),
+  ): void {
     if (this.#notices.size < NOTICES_MAX && !this.#notices.has(key))
       this.#notices.set(key, { message, place });
   }
 
   /** The text of a file that must exist. `place` is where it is named. Lines that match `ignored` may have any encoding. */
-  async read(file: string, place?: Place, ignored?: RegExp): Promise<string> {
+  async read(file: string, place?: SourceLocation, ignored?: RegExp): Promise<string> {
     const bytes = await this.#read(file, place);
     if (typeof bytes === "object") return decode(bytes, file, ignored);
     const reason = bytes === undefined ? "does not exist" : "is a folder, not a file";
@@ -45,19 +49,19 @@ export class LoadContext {
   }
 
   /** Whether the file exists. A folder does not count: `.env` is often a Python virtual environment. */
-  async has(file: string, place?: Place): Promise<boolean> {
+  async has(file: string, place?: SourceLocation): Promise<boolean> {
     return typeof (await this.#read(file, place)) === "object";
   }
 
   /** Counts the use of a file. */
-  countFile(place: Place | undefined): void {
+  countFile(place: SourceLocation | undefined): void {
     this.#files += 1;
     if (this.#files > FILES_MAX)
       throw new ComposeError("limit", `the project uses more than ${FILES_MAX} files.`, place);
   }
 
   /** Counts values that are about to be created. */
-  count(values: number, place: Place): void {
+  count(values: number, place: SourceLocation): void {
     this.#values += values;
     if (this.#values <= VALUES_MAX) return;
     const message = `the project is too large: with its aliases, variables, extends and include expanded, it has more than ${VALUES_MAX} values.`;
@@ -65,12 +69,12 @@ export class LoadContext {
   }
 
   /** Counts a text as one value, or as more if it is long. */
-  countText(text: string, place: Place): void {
+  countText(text: string, place: SourceLocation): void {
     this.count(1 + Math.floor(text.length / CHARACTERS_PER_VALUE), place);
   }
 
   /** Counts every value of a tree that is reused at `depth`. */
-  countTree(node: Node, place: Place, depth = 0): void {
+  countTree(node: Node, place: SourceLocation, depth = 0): void {
     checkDepth(depth, place);
     this.countText(isScalar(node) ? node.text : "", place);
     if (node.kind === "list") for (const item of node.items) this.countTree(item, place, depth + 1);
@@ -81,7 +85,10 @@ export class LoadContext {
     });
   }
 
-  async #read(file: string, place: Place | undefined): Promise<Uint8Array | "folder" | undefined> {
+  async #read(
+    file: string,
+    place: SourceLocation | undefined,
+  ): Promise<Uint8Array | "folder" | undefined> {
     const known = this.#contents.get(file);
     if (known !== undefined) return known;
     let bytes: Uint8Array | undefined;
@@ -106,7 +113,7 @@ export class LoadContext {
 }
 
 /** Refuses nesting that could overflow the stack. */
-export function checkDepth(depth: number, place: Place): void {
+export function checkDepth(depth: number, place: SourceLocation): void {
   if (depth > DEPTH_MAX)
     throw new ComposeError("limit", `this is nested more than ${DEPTH_MAX} levels deep.`, place);
 }

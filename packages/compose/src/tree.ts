@@ -1,9 +1,9 @@
 // The parsed tree of a YAML file. Nodes are immutable, so aliases and services that extend others can share them.
-import type { Place } from "./errors.ts";
+import type { SourceLocation } from "./errors.ts";
 
 interface Located {
   /** For the value of a key, the line of the key. */
-  readonly place: Place;
+  readonly place: SourceLocation;
   /** How it is merged over an earlier value: `!reset` or `!override`. */
   readonly tag?: "reset" | "override" | undefined;
 }
@@ -40,24 +40,27 @@ export type Node = Scalar | List | Mapping;
 export type Path = readonly (string | number)[];
 
 /** Creates a string, or null. */
-export function scalarOf(text: string | null, place: Place): Scalar {
+export function scalarOf(text: string | null, place: SourceLocation): Scalar {
   return { kind: text === null ? "null" : "string", text: text ?? "", place };
 }
 
 /** Creates a list. */
-export function listOf(items: readonly Node[], place: Place): List {
+export function listOf(items: readonly Node[], place: SourceLocation): List {
   return { kind: "list", items, place };
 }
 
 /** Creates a mapping. Of equal keys, the last one counts. */
-export function mappingOf(entries: Iterable<readonly [string, Node]>, place: Place): Mapping {
+export function mappingOf(
+  entries: Iterable<readonly [string, Node]>,
+  place: SourceLocation,
+): Mapping {
   return { kind: "mapping", entries: new Map(entries), place };
 }
 
 /** Creates the long form of a value. Leaves out fields that are undefined. */
 export function fieldsOf(
   fields: Readonly<Record<string, Node | string | undefined>>,
-  place: Place,
+  place: SourceLocation,
 ): Mapping {
   const entries = new Map<string, Node>();
   for (const [key, value] of Object.entries(fields)) {
@@ -118,7 +121,7 @@ export function untagged(node: Node): Node {
 }
 
 /** The place of the deepest part of a path that exists. */
-export function locate(root: Node, path: Path): Place {
+export function locate(root: Node, path: Path): SourceLocation {
   return nearest(root, path).place;
 }
 

@@ -7,7 +7,7 @@ import {
   retryDuringOutage,
   listStackServices,
 } from "@waggle/client/internal";
-import type { Deployed } from "@waggle/compose/stack";
+import type { DeployedResources } from "@waggle/compose/stack";
 import type { DeployClient } from "./deploy-client.ts";
 import type { DeployEvent } from "./events.ts";
 import { DEPLOY_OUTAGE_MS_MAX, DEPLOY_RETRY_MS } from "./limits.ts";
@@ -58,7 +58,7 @@ export async function listDeployedServices(
 }
 
 /** Fetches the stack's deployed services and volumes. Volumes are included even if the stack was removed. */
-export async function readDeployed({ client, stack }: Deployment): Promise<Deployed> {
+export async function readDeployed({ client, stack }: Deployment): Promise<DeployedResources> {
   const services = await listDeployedServices(client, stack);
   const volumes = await client.volumes.list({ all: true }).catch((error: unknown) => {
     // The first releases had no pinned volumes.

@@ -2,7 +2,7 @@ import type { Address, Seed } from "./address.ts";
 import type { StreamMessage } from "./codec/wire-messages.ts";
 import type { SwimConfig } from "./config.ts";
 import type { Effect, StreamId, Timer } from "./core/effects.ts";
-import type { SuspicionStory } from "./core/members/suspicion-history.ts";
+import type { SuspicionRecord } from "./core/members/suspicion-history.ts";
 import type { Member, MemberState } from "./member.ts";
 
 /** Counters since the start, and current sizes. @sealed */
@@ -115,7 +115,7 @@ export interface SwimCore {
   members(): Member[];
   member(name: string): Member | undefined;
   /** Describes the current or last suspicion of a member: who suspected it, who confirmed, and how it ended. */
-  explain(name: string): SuspicionStory | undefined;
+  explain(name: string): SuspicionRecord | undefined;
   counts(): SwimCounts;
   /** Returns the effects since the last call, in order. */
   drain(): Effect[];

@@ -1,5 +1,5 @@
 import type { Client, NodeJson, SwarmInfoJson } from "@waggle/client";
-import { changeMachines, readSshAddress, urlsOf } from "@waggle/client/internal";
+import { updateContextMachines, readSshAddress, urlsOf } from "@waggle/client/internal";
 import {
   MachineFailure,
   Ssh,
@@ -89,7 +89,7 @@ export async function removeMachine(
       await decommissionNode(client, node, { force, leave, session });
     });
   }
-  if (node !== undefined) await changeMachines(session.context, withoutMachine, env);
+  if (node !== undefined) await updateContextMachines(session.context, withoutMachine, env);
   // Also without a node, because an interrupted run may have removed it.
   if (nodes.some((other) => other !== node))
     await withManagers(contextOfSession(session), session, (client) =>
@@ -103,7 +103,7 @@ export async function removeMachine(
     say(ssh === undefined ? LOST : NOT_INSTALLED);
     if (ssh === undefined && nodes.some(hasFirewall)) say(SHUT_OUT);
   }
-  await changeMachines(session.context, withoutMachine, env);
+  await updateContextMachines(session.context, withoutMachine, env);
 }
 
 const LOST = "If the machine returns, uninstall Waggle there: swarm-node machine rm USER@HOST";

@@ -1,7 +1,7 @@
 // The messages that this package exchanges with `swarm-node machine setup` and `machine uninstall`, which run on the machine. Both sides
 // always have the same release.
 import type { InitRequestJson, SwarmInfoJson } from "@waggle/client";
-import { reasonOfEarlierSwarmError } from "@waggle/client/internal";
+import { inferLegacySwarmErrorReason } from "@waggle/client/internal";
 
 /** The addresses that the user has given to `machine add`. */
 export interface WantedAddresses {
@@ -50,5 +50,5 @@ export const LINE_MARK = "waggle:";
 
 /** Whether the managers have told the node that it is not a member any more. Then it has nothing to lose by leaving. */
 export function wasRemoved(swarm: Pick<SwarmInfoJson, "Error" | "ErrorReason">): boolean {
-  return (swarm.ErrorReason ?? reasonOfEarlierSwarmError(swarm.Error)) === "removed";
+  return (swarm.ErrorReason ?? inferLegacySwarmErrorReason(swarm.Error)) === "removed";
 }

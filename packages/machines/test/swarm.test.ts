@@ -1,6 +1,11 @@
 import type { NodeJson } from "@waggle/client";
 import { expect, test } from "vitest";
-import { firstAddress, hostOf, joinAddresses, portOf } from "../src/swarm/addresses.ts";
+import {
+  firstNodeAdvertiseAddress,
+  hostOf,
+  joinAddresses,
+  portOf,
+} from "../src/swarm/addresses.ts";
 import { wasOn } from "../src/swarm/former-nodes.ts";
 import { inUpdateOrder, missingForQuorum, newProblems } from "../src/update.ts";
 
@@ -31,7 +36,7 @@ test.for([
   ["behind a private router", PRIVATE, "192.168.0.1", PRIVATE],
   ["reached over IPv6 or loopback", undefined, undefined, undefined],
 ])("the first machine, %s, chooses its address", ([, inner, outer, chosen]) => {
-  expect(firstAddress({ inner, outer })).toBe(chosen);
+  expect(firstNodeAdvertiseAddress({ inner, outer })).toBe(chosen);
 });
 
 test("a machine behind NAT first tries the kind of address that the managers have", () => {

@@ -13,9 +13,9 @@ import type { MetricsServer } from "./metrics/server.ts";
 import { assertCanListen } from "./peer/network/cannot-listen.ts";
 import {
   DEFAULT_PORT,
-  readTypedAddress,
+  parseAddressOption,
   resolveListenAddress,
-} from "./peer/network/typed-address.ts";
+} from "./peer/network/address-option.ts";
 import { stopLockedTasks } from "./worker/worker.ts";
 import { fallbackDnsOptions } from "./task-networks/overlay/fallback-dns.ts";
 
@@ -122,6 +122,6 @@ async function startMetrics(
 
 /** @throws NodeError `invalid-argument` */
 function readPeerAddress(text: string): string {
-  const { host, port = DEFAULT_PORT } = readTypedAddress(text, "--peer-addr");
+  const { host, port = DEFAULT_PORT } = parseAddressOption(text, "--peer-addr");
   return formatAddress({ host, port });
 }

@@ -6,9 +6,11 @@ export { checkBackup, type BackupHeader } from "./membership/backup/backup-file.
 export { assertCanListen } from "./peer/network/cannot-listen.ts";
 export {
   DEFAULT_PORT,
-  readTypedAddress,
+  parseAddressOption,
+  /** @deprecated Use `parseAddressOption`. */
+  parseAddressOption as readTypedAddress,
   resolveListenAddress,
-} from "./peer/network/typed-address.ts";
+} from "./peer/network/address-option.ts";
 export { runProgram } from "./protocols/doctor/run-program.ts";
 export { probeManager, type ManagerProbe } from "./system/probe-manager.ts";
 export { CLOCK_DIFFERENCE_MS_MAX, DOCTOR_ANSWER_MS } from "./protocols/limits.ts";

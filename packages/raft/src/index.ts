@@ -79,7 +79,11 @@ export type {
   StateHash,
   StateMachine,
 } from "./state-machine.ts";
-export type { Applied } from "./replica/proposals.ts";
+export type {
+  ProposalResult,
+  /** @deprecated Use `ProposalResult`. */
+  ProposalResult as Applied,
+} from "./replica/proposals.ts";
 export type {
   CallOptions,
   LeaderWork,
@@ -90,7 +94,9 @@ export type {
   ReadOptions,
   StaleRead,
   StorageStatus,
-  Tenure,
+  LeadershipTerm,
+  /** @deprecated Use `LeadershipTerm`. */
+  LeadershipTerm as Tenure,
 } from "./node.ts";
 export type { ElectionSettings } from "./options.ts";
 export type { RaftNodeEvent, RaftNodeListener } from "./events.ts";

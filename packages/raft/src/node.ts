@@ -1,7 +1,7 @@
 import type { SnapshotTransfer } from "./diagnostics.ts";
 import type { ElectionSettings } from "./options.ts";
 import type { LogPosition } from "./recovery.ts";
-import type { Applied } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals.ts";
 import type { ConfState, NodeId, RaftStatus } from "@waggle/raft-core";
 import type { PeerConnection } from "./network/connection.ts";
 import type { ProposalPlace } from "./errors.ts";
@@ -88,7 +88,7 @@ export interface StaleRead {
 }
 
 /** One period during which this node is the leader. @sealed */
-export interface Tenure {
+export interface LeadershipTerm {
   /**
    * Aborts when the node learns that it is no longer the leader, or begins to stop. A node that is frozen or cut off
    * learns it late, when another leader may already work.
@@ -102,7 +102,7 @@ export interface Tenure {
 }
 
 /** Work that only the leader may do. */
-export type LeaderWork = (tenure: Tenure) => unknown;
+export type LeaderWork = (tenure: LeadershipTerm) => unknown;
 
 /** A running member of a Raft group. `R` is the result of its state machine. All methods reject with RaftNodeError. @sealed */
 export interface RaftNode<R = unknown> extends AsyncDisposable {
@@ -113,7 +113,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * `stopped-in-flight`, `aborted`, `not-a-member`, `invalid-argument`; `outcome` tells whether the entry may still
    * take effect.
    */
-  propose(data: Uint8Array, options?: CallOptions): Promise<Applied<R>>;
+  propose(data: Uint8Array, options?: CallOptions): Promise<ProposalResult<R>>;
   /**
    * Like `propose`, on any member: waits for a leader and forwards the data to it. Resolves after it was applied on this
    * node, with this node's result. It is sent again only if the earlier attempt is certainly lost, so one call is applied
@@ -122,7 +122,7 @@ export interface RaftNode<R = unknown> extends AsyncDisposable {
    * `aborted` while the data is with a leader. It is `refused` otherwise, and for `overloaded`, `stopped`, `not-a-member`
    * and `invalid-argument`. `place` is set only if the leader's response arrived.
    */
-  submit(data: Uint8Array, options?: ReadOptions): Promise<Applied<R>>;
+  submit(data: Uint8Array, options?: ReadOptions): Promise<ProposalResult<R>>;
   /**
    * Resolves to the leader as soon as one is known; immediately if one is. If it is this node, it has applied all entries of
    * earlier terms. The leader can change at any time afterwards.

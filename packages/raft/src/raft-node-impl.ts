@@ -1,4 +1,4 @@
-import type { Applied } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals.ts";
 import type {
   CallOptions,
   LeaderWork,
@@ -83,13 +83,13 @@ export class RaftNodeImpl implements RaftNode {
     }
   }
 
-  async propose(data: Uint8Array, options: CallOptions = {}): Promise<Applied> {
+  async propose(data: Uint8Array, options: CallOptions = {}): Promise<ProposalResult> {
     this.#checkRunning();
     checkCallOptions(options);
     return propose(this.#replica, copyProposal(data), options.signal);
   }
 
-  async submit(data: Uint8Array, options: ReadOptions = {}): Promise<Applied> {
+  async submit(data: Uint8Array, options: ReadOptions = {}): Promise<ProposalResult> {
     this.#checkRunning();
     checkCallOptions(options);
     const { signal, timeoutMs = LEADER_TIMEOUT_MS_DEFAULT } = options;

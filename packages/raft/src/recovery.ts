@@ -8,7 +8,7 @@ import {
 } from "@waggle/raft-core";
 import type { RaftStore, StoredState } from "@waggle/raft-storage";
 import { type Clock, systemClock } from "./clock.ts";
-import type { Applied } from "./replica/proposals.ts";
+import type { ProposalResult } from "./replica/proposals.ts";
 import type { AppliedEntry, StateMachine } from "./state-machine.ts";
 import { checkMethods, checkType, copyBytes } from "./arguments.ts";
 import { readBackup } from "./backup/read-backup.ts";
@@ -43,7 +43,7 @@ export interface NewGroupOptions<R = unknown> {
    * command to the state machine as the next entry; await each call. Default: no changes.
    */
   readonly amend?:
-    | ((apply: (data: Uint8Array) => Promise<Applied<R>>) => Promise<unknown>)
+    | ((apply: (data: Uint8Array) => Promise<ProposalResult<R>>) => Promise<unknown>)
     | undefined;
   /**
    * Number of indexes and terms to skip, at least 1: the lost members may have used them, for example as versions or

@@ -14,7 +14,7 @@ import {
 } from "@waggle/swarm-state";
 import { orTimeout, RESTART_RECORDED, sleep } from "@waggle/swarm-state/internal";
 import type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
-import { IsolationDetector } from "./alone/isolation-detector.ts";
+import { IsolationDetector } from "./isolation/isolation-detector.ts";
 import { repeat } from "./base/waits.ts";
 import { type AgentClock, createSystemClock } from "./clock.ts";
 import { Dependencies } from "./dependencies/dependencies.ts";

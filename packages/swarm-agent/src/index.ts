@@ -4,7 +4,7 @@ export { removeAgentMemory } from "./dependencies/memory-files.ts";
 export { AgentError, ExecutorError, isAgentError, isExecutorError } from "./errors.ts";
 
 export type { Agent, AgentStopOptions, AttachedClient } from "./agent-interface.ts";
-export type { ResumeTasks } from "./alone/restart-rules.ts";
+export type { ResumeTasks } from "./isolation/restart-rules.ts";
 export type { ArtifactSource } from "./artifacts.ts";
 export type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 export type { SecretsOnDisk } from "./dependencies/secrets-on-disk.ts";

@@ -2,7 +2,7 @@
  * What only the other packages of Waggle need. This entry point promises nothing: any release may change it.
  * @packageDocumentation
  */
-export { provideSteadySocket } from "./docker/socket/socket-proxy.ts";
+export { ensureProxySocket } from "./docker/socket/socket-proxy.ts";
 export { withPeriodicGc } from "./system/periodic-gc.ts";
 export { readDiskSpace } from "./system/disk-space.ts";
 export { readTcpSockets, type TcpSocket } from "./system/tcp-sockets.ts";

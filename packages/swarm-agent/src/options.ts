@@ -1,5 +1,5 @@
 import type { ManagerPeer, NodeDescription, Task, Trust } from "@waggle/swarm-state";
-import { RESUME_TASKS, type ResumeTasks } from "./alone/restart-rules.ts";
+import { RESUME_TASKS, type ResumeTasks } from "./isolation/restart-rules.ts";
 import type { AgentClock } from "./clock.ts";
 import type { NetworkUpdate } from "./dependencies/network-tracker.ts";
 import type { SecretsOnDisk } from "./dependencies/secrets-on-disk.ts";

@@ -32,7 +32,16 @@ export { createScheduler } from "./planner/scheduler/scheduler.ts";
 export { createReaper } from "./planner/reaper.ts";
 export { isTaskDirty } from "./planner/dirty-tasks.ts";
 export { type Constraint, parseConstraint } from "./planner/constraints.ts";
-export type { ChangedIds, Plan, PlannedChange, Planner, Reason, Wake } from "./planner/planner.ts";
+export type {
+  ChangedIds,
+  Plan,
+  PlannedChange,
+  Planner,
+  Reason,
+  ScheduledRecheck,
+  /** @deprecated Use `ScheduledRecheck`. */
+  ScheduledRecheck as Wake,
+} from "./planner/planner.ts";
 export {
   createPlannerLoop,
   type PlannerLoop,
@@ -65,7 +74,12 @@ export type {
   RootAndKey,
   SignedCertificate,
 } from "./ports/crypto.ts";
-export type { Applicant, NodeChain } from "./authority/issue.ts";
+export type {
+  CertificateRequester,
+  /** @deprecated Use `CertificateRequester`. */
+  CertificateRequester as Applicant,
+  NodeChain,
+} from "./authority/issue.ts";
 export { type ProvenKey } from "./authority/node-key.ts";
 export type { RootRequest } from "./authority/root-rotation.ts";
 export type { Joiner, JoinService } from "./membership/join-service.ts";
@@ -139,7 +153,14 @@ export type {
   /** @deprecated Use `LivenessDecision`. */
   LivenessDecision as Verdict,
 } from "./liveness/decide.ts";
-export type { GossipPort, GossipState, Silence, Suspicion } from "./ports/gossip.ts";
+export type {
+  GossipPort,
+  GossipState,
+  GossipSilence,
+  /** @deprecated Use `GossipSilence`. */
+  GossipSilence as Silence,
+  Suspicion,
+} from "./ports/gossip.ts";
 export { createNodeMonitor } from "./liveness/node-monitor.ts";
 export type { NodeMonitor, NodeMonitorOptions } from "./liveness/node-monitor.ts";
 export { LIVENESS_DEFAULTS, type LivenessOptions } from "./liveness/options.ts";

@@ -35,12 +35,12 @@ function translate<Reason>(texts: ReasonPatterns<Reason>, message: string): Reas
 }
 
 /** The reason of an error that a node has sent without one. */
-export function reasonOfEarlierError(message: string): TaskAccessErrorReason | undefined {
+export function inferLegacyErrorReason(message: string): TaskAccessErrorReason | undefined {
   return translate(ERROR_TEXTS, message);
 }
 
 /** The reason of a task's status that has none. */
-export function reasonOfEarlierStatus({
+export function inferLegacyStatusReason({
   state,
   message,
   error,

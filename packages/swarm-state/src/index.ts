@@ -247,7 +247,14 @@ export { PIN_VOLUMES_LABEL, SHARE_VOLUMES_LABEL, type VolumeUser } from "./mount
 export { type HostPath } from "./mounts/host-paths.ts";
 export { type NodeVolume, type NodeVolumes } from "./objects/node-volumes.ts";
 export type { LastBackup } from "./objects/cluster.ts";
-export type { CopySurvey, SurveyedCopy } from "./objects/volume.ts";
+export type {
+  CopyInventory,
+  /** @deprecated Use `CopyInventory`. */
+  CopyInventory as CopySurvey,
+  CopyInventoryEntry,
+  /** @deprecated Use `CopyInventoryEntry`. */
+  CopyInventoryEntry as SurveyedCopy,
+} from "./objects/volume.ts";
 export type {
   NodeDataAccess,
   /** @deprecated Use `NodeDataAccess`. */

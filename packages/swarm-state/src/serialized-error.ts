@@ -1,4 +1,4 @@
-import { reasonOfEarlierError } from "./earlier-releases.ts";
+import { inferLegacyErrorReason } from "./earlier-releases.ts";
 import { TASK_ACCESS_REASONS, TaskAccessError, type TaskAccessErrorCode } from "./task-access.ts";
 
 /** A `TaskAccessError` as plain data, for another node or thread. */
@@ -25,7 +25,7 @@ export function deserializeError(
 ): TaskAccessError {
   const reason =
     sentReason === undefined
-      ? reasonOfEarlierError(message)
+      ? inferLegacyErrorReason(message)
       : TASK_ACCESS_REASONS.find((known) => known === sentReason);
   const text = sender === undefined ? message : `node ${sender.hostname}: ${message}`;
   return new TaskAccessError(code, text, { reason, nodeId: sender?.id });

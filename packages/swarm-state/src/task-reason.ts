@@ -1,4 +1,4 @@
-import { reasonOfEarlierStatus } from "./earlier-releases.ts";
+import { inferLegacyStatusReason } from "./earlier-releases.ts";
 import type { Task, TaskReason, TaskState, TaskStatus } from "./objects/task.ts";
 
 const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
@@ -16,7 +16,7 @@ const REASONS_OF_STATES: Partial<Record<TaskState, readonly TaskReason[]>> = {
  * a reason counts only in its own state.
  */
 export function taskReasonOf(status: TaskStatus): TaskReason | undefined {
-  const reason = status.reason ?? reasonOfEarlierStatus(status);
+  const reason = status.reason ?? inferLegacyStatusReason(status);
   return REASONS_OF_STATES[status.state]?.find((known) => known === reason);
 }
 

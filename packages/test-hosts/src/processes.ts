@@ -42,7 +42,7 @@ export async function isAlive(pid: number): Promise<boolean> {
 }
 
 /** Which processes belong to a set of hosts. */
-export interface Belongings {
+export interface ProcessSelector {
   /** Files that hold the hosts' network and UTS namespaces. A process with its own network keeps the host's name. */
   readonly namespaces: readonly string[];
   /** Name of the control group that holds the containers, which have network namespaces of their own. */
@@ -50,7 +50,7 @@ export interface Belongings {
 }
 
 /** Processes that run in these namespaces or in this control group. */
-export async function findProcesses(belongings: Belongings): Promise<number[]> {
+export async function findProcesses(belongings: ProcessSelector): Promise<number[]> {
   const namespaces = new Set(await Promise.all(belongings.namespaces.map(identify)));
   namespaces.delete(undefined);
   const isMember = async (pid: number): Promise<boolean> => {
@@ -77,7 +77,7 @@ async function identify(file: string): Promise<string | undefined> {
  * Sends `SIGKILL` to all processes of the hosts, and to those that they start meanwhile, until none is left. Then removes their named
  * network namespaces, as a reboot does.
  */
-export async function killProcesses(belongings: Belongings, timeoutMs: number): Promise<void> {
+export async function killProcesses(belongings: ProcessSelector, timeoutMs: number): Promise<void> {
   const named = await namedNamespacesOf(await findProcesses(belongings));
   await poll("the processes on the hosts to end", timeoutMs, async () => {
     const pids = await findProcesses(belongings);

@@ -6,7 +6,7 @@ import type { NodeRow, Rows, TaskRow } from "@waggle/node/dashboard";
 import { announcement, report } from "./activity.ts";
 import { assignColour, forgetColour } from "./colours.ts";
 import {
-  conditionOf,
+  nodeDisplayStatus,
   endedByService,
   isLoaded,
   isWanted,
@@ -78,9 +78,9 @@ function updated<T extends { readonly id: string }>(
 
 function announceNodeChange(node: NodeRow): void {
   const before = nodes.value.get(node.id);
-  const condition = conditionOf(node);
+  const condition = nodeDisplayStatus(node);
   if (!isLoaded.value || condition === "unknown") return;
-  if (before !== undefined && conditionOf(before) === condition) return;
+  if (before !== undefined && nodeDisplayStatus(before) === condition) return;
   const words: Readonly<Record<string, string>> = { drain: "drained", pause: "paused" };
   announcement.value = `${node.name} is ${words[condition] ?? condition}`;
   // The manager sends events for the other conditions, so only this one is added locally.

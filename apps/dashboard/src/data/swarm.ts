@@ -42,7 +42,7 @@ export function roleOf({ id, isManager }: NodeRow): string {
 }
 
 /** Returns a node's display status: its state, unless a problem or its availability matters more. */
-export function conditionOf({ state, availability, problems }: NodeRow): string {
+export function nodeDisplayStatus({ state, availability, problems }: NodeRow): string {
   if (state !== "ready") return state;
   if (problems !== undefined) return "impaired";
   return availability === "active" ? state : availability;

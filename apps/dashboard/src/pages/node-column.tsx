@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { loads, type NodeLoad } from "../data/measurements.ts";
-import { conditionOf, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
+import { nodeDisplayStatus, isRunning, roleOf, tasksByNode } from "../data/swarm.ts";
 import { count, formatBytes } from "../format.ts";
 import { LOW_DISK_SHARE } from "../limits.ts";
 import { Badge, Bar, Meter, Unknown } from "../parts/basics.tsx";
@@ -37,12 +37,12 @@ export function NodeColumn({ node, search, hasNames }: NodeProps & { readonly ha
   const tasks = tasksByNode.list(node.id);
   const Tiles = hasNames ? NamedTiles : Squares;
   return (
-    <article id={node.id} class={`panel column ${conditionOf(node)}`} aria-label={node.name}>
+    <article id={node.id} class={`panel column ${nodeDisplayStatus(node)}`} aria-label={node.name}>
       <h2>
         <a href={`#/nodes/${node.id}`}>{node.name}</a>
       </h2>
       <p class="words">
-        <Badge word={roleOf(node)} /> <Badge word={conditionOf(node)} />
+        <Badge word={roleOf(node)} /> <Badge word={nodeDisplayStatus(node)} />
       </p>
       {node.problems && <p>Problem: {node.problems.join(", ")}</p>}
       <LoadMeters load={node.state === "down" ? undefined : loads.value.get(node.id)} />
@@ -62,7 +62,7 @@ export function NodeCell({ node, search, cpu }: NodeProps & { readonly cpu: numb
       squares: <Squares tasks={tasks} search={search} />,
     };
   }, [node.id, revision, search]);
-  const [role, condition] = [roleOf(node), conditionOf(node)];
+  const [role, condition] = [roleOf(node), nodeDisplayStatus(node)];
   const load = cpu === undefined ? "" : `, CPU ${Math.round(cpu * 100)}%`;
   const label = `${node.name}, ${role}, ${condition}, ${count(running, "task")} running${load}`;
   return (

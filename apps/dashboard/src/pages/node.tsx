@@ -3,7 +3,14 @@ import { setAvailability } from "../actions/actions.ts";
 import { ActionButton } from "../actions/dialog.tsx";
 import { isAdmin } from "../data/access.ts";
 import { loads } from "../data/measurements.ts";
-import { compareTasks, conditionOf, isWanted, nodes, roleOf, tasksByNode } from "../data/swarm.ts";
+import {
+  compareTasks,
+  nodeDisplayStatus,
+  isWanted,
+  nodes,
+  roleOf,
+  tasksByNode,
+} from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { formatBytes } from "../format.ts";
 import { Badge, PropertyList, NotFound, PageHead, Panel } from "../parts/basics.tsx";
@@ -23,7 +30,7 @@ export function NodePage({ id }: { readonly id: string }) {
     <>
       <PageHead kind="Node" title={node.name}>
         <Badge word={roleOf(node)} />
-        <Badge word={conditionOf(node)} />
+        <Badge word={nodeDisplayStatus(node)} />
         {isAdmin() && (
           <div class="buttons">
             {node.availability !== "active" && (

@@ -1,5 +1,5 @@
 import { loads } from "../data/measurements.ts";
-import { conditionOf, isRunning, roleOf, sortedNodes, tasksByNode } from "../data/swarm.ts";
+import { nodeDisplayStatus, isRunning, roleOf, sortedNodes, tasksByNode } from "../data/swarm.ts";
 import { Badge, NodeLink, PageHead, Tabs } from "../parts/basics.tsx";
 import { Table } from "../parts/table.tsx";
 import { Gossip } from "./gossip.tsx";
@@ -28,7 +28,7 @@ export function NodesPage({ tab }: { readonly tab: string }) {
 /** Nodes with a problem come first. */
 function AllNodes() {
   const rows = sortedNodes.value.toSorted(
-    (a, b) => Number(conditionOf(a) === "ready") - Number(conditionOf(b) === "ready"),
+    (a, b) => Number(nodeDisplayStatus(a) === "ready") - Number(nodeDisplayStatus(b) === "ready"),
   );
   return (
     <div class="panel">
@@ -39,7 +39,7 @@ function AllNodes() {
         empty="The swarm has no nodes."
         columns={{
           Name: ({ id }) => <NodeLink id={id} />,
-          State: (node) => <Badge word={conditionOf(node)} />,
+          State: (node) => <Badge word={nodeDisplayStatus(node)} />,
           Role: (node) => <Badge word={roleOf(node)} />,
           Tasks: ({ id }) => tasksByNode.list(id).filter(isRunning).length,
           Address: ({ address }) => <code>{address}</code>,

@@ -5,7 +5,7 @@ import type { Storage, UsedObject } from "@waggle/node/dashboard";
 import { pageEndpoints } from "@waggle/node/internal/dashboard";
 import { nowMs } from "../data/clock.ts";
 import { apiUrl, pageUrl } from "../data/endpoints.ts";
-import { conditionOf, nodeName, nodes } from "../data/swarm.ts";
+import { nodeDisplayStatus, nodeName, nodes } from "../data/swarm.ts";
 import { useJson } from "../data/use-json.ts";
 import { compareNames, formatDuration } from "../format.ts";
 import { VOLUME_SIZES_MS } from "../limits.ts";
@@ -130,7 +130,7 @@ function VolumeLocation({ pin }: { readonly pin: Pin }) {
   return (
     <span class="words">
       <NodeLink id={node.id} />
-      {conditionOf(node) !== "ready" && <Badge word={conditionOf(node)} />}
+      {nodeDisplayStatus(node) !== "ready" && <Badge word={nodeDisplayStatus(node)} />}
       {move !== undefined && (
         <span class="badge busy">
           moves to {nodeName(move.toNodeId)}, {sizeText(move.copiedBytes)} copied

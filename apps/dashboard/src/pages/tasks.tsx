@@ -2,7 +2,7 @@ import { computed } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { loads } from "../data/measurements.ts";
 import {
-  conditionOf,
+  nodeDisplayStatus,
   serviceName,
   sortedNodes,
   sortedServices,
@@ -57,7 +57,7 @@ function NodeGrid({ search }: { readonly search: string }) {
   const ordered = sortedNodes.value.toSorted((a, b) => isFirst(b) - isFirst(a));
   const shown = ordered.flatMap((node) => {
     const words =
-      `${node.name} ${node.state} ${node.availability} ${conditionOf(node)}`.toLowerCase();
+      `${node.name} ${node.state} ${node.availability} ${nodeDisplayStatus(node)}`.toLowerCase();
     if (words.includes(search)) return [{ node, search: "" }];
     const tasks = tasksByNode.list(node.id);
     const hasService = tasks.some((task) =>

@@ -5,7 +5,7 @@ import {
   isLost,
   readAddressRecord,
   readIdentity,
-  readTypedAddress,
+  parseAddressOption,
   systemNetwork,
 } from "@waggle/node/maintenance";
 import { formatAddress, parseAddress } from "@waggle/transport";
@@ -23,7 +23,7 @@ export async function optionsAfterLostAddress(
   const addresses = { listenAddress: stored.advertiseAddress, ...stored };
   if (!isLost(record, addresses, systemNetwork)) return [];
   const former = parseAddress(addresses.listenAddress);
-  const { host, port = former.port } = readTypedAddress(given, "--advertise-addr");
+  const { host, port = former.port } = parseAddressOption(given, "--advertise-addr");
   const isOwn = systemNetwork
     .addresses()
     .some(({ address, interfaceName }) => host === address || host === interfaceName);

@@ -159,11 +159,11 @@ export async function rememberManagers(
   const named = urlsOf(addresses.map(readTlsAddress));
   const change = (urls: string[]): string[] =>
     [...new Set([...named, ...urls])].slice(0, CONTEXT_MANAGERS_MAX);
-  await changeMachines(name, change, env);
+  await updateContextMachines(name, change, env);
 }
 
 /** Changes the machines of a stored context, if it exists. Without machines, the context is removed. */
-export async function changeMachines(
+export async function updateContextMachines(
   name: string,
   change: (urls: string[]) => string[],
   env: Environment,

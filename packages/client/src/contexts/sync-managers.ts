@@ -3,7 +3,7 @@ import type { Environment } from "../helpers.ts";
 import type { NodeJson } from "../types/objects.ts";
 import { readSshAddress, type SshAddress } from "./addresses.ts";
 import { FOLLOW_MANAGERS_TIMEOUT_MS } from "./limits.ts";
-import { changeMachines, readContexts, urlsOf } from "./store.ts";
+import { updateContextMachines, readContexts, urlsOf } from "./store.ts";
 
 /** The label in which `machine add` records how ssh reaches a node. */
 export const SSH_LABEL = "waggle.ssh";
@@ -39,7 +39,7 @@ export async function syncContextManagers(
     const kept = urls.filter((url) => !workers.includes(url));
     return [...kept, ...managers.filter((url) => !kept.map(hostOf).includes(hostOf(url)))];
   };
-  await changeMachines(name, change, env);
+  await updateContextMachines(name, change, env);
 }
 
 function hostOf(url: string): string {

@@ -1,6 +1,6 @@
 import { sleep } from "../clock.ts";
 import { type Connection, encodeFilters } from "../connection.ts";
-import { reasonOfEarlierTaskError } from "../earlier-releases.ts";
+import { inferLegacyTaskErrorReason } from "../earlier-releases.ts";
 import { endpoints } from "../endpoints/table.ts";
 import { ClientError } from "../errors.ts";
 import { isNotFound } from "../helpers.ts";
@@ -75,7 +75,7 @@ export class OneOffJob {
         continue;
       }
       if (State === "complete") return 0;
-      const reason = Reason ?? reasonOfEarlierTaskError(Err);
+      const reason = Reason ?? inferLegacyTaskErrorReason(Err);
       if (reason === "non-zero-exit" && ContainerStatus) return ContainerStatus.ExitCode;
       if (State === "rejected" || reason === "not-started")
         throw this.#error("refused", `could not start: ${Err}`);

@@ -38,7 +38,7 @@ export async function startOneOff(
 ): Promise<OneOff> {
   const created = await http
     .call(endpoints.createOneOff, { ...options, body: config })
-    .catch(explainEarlierRelease);
+    .catch(explainLegacyRelease);
   const job = new OneOffJob(http, created);
   const { signal = new AbortController().signal } = options;
   onAbort(
@@ -102,7 +102,7 @@ async function* removingOnLoss(
   }
 }
 
-function explainEarlierRelease(cause: unknown): never {
+function explainLegacyRelease(cause: unknown): never {
   if (!hasReason(cause, "unknown-route")) throw cause;
   const message =
     "one-off commands need a newer release on every manager. Nothing changed. Update them and try again.";

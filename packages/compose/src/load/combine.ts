@@ -1,6 +1,6 @@
 // Combines merged, included and extended files into one tree.
 import { dirname } from "node:path";
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import { checkDepth, type LoadContext } from "../load-context.ts";
 import { isRemote, resolvePath } from "../shapes/paths.ts";
 import { includes, project } from "../shapes/project.ts";
@@ -60,7 +60,7 @@ export class ProjectMerger {
   }
 
   /** The documents of a file, as they are written. */
-  async parse(file: string, place?: Place): Promise<readonly Mapping[]> {
+  async parse(file: string, place?: SourceLocation): Promise<readonly Mapping[]> {
     const documents =
       this.#documents.get(file) ??
       parseYaml(await this.#reading.read(file, place), file, this.#reading);
@@ -72,7 +72,7 @@ export class ProjectMerger {
   async combine(
     sources: ProjectInputs,
     parents: readonly string[] = [],
-    place?: Place,
+    place?: SourceLocation,
   ): Promise<Node | undefined> {
     const scope = { sources, files: new Map<string, BaseServices>() };
     let root: Node | undefined;
@@ -99,7 +99,11 @@ export class ProjectMerger {
   }
 
   /** The documents of a file, with their variables replaced and in their long form. */
-  async #expand(file: string, sources: ProjectInputs, place: Place | undefined): Promise<Node[]> {
+  async #expand(
+    file: string,
+    sources: ProjectInputs,
+    place: SourceLocation | undefined,
+  ): Promise<Node[]> {
     const origin = this.#originOf(sources);
     this.#reading.countFile(place);
     return (await this.parse(file, place)).map((document) => {
@@ -213,7 +217,7 @@ export class ProjectMerger {
   async #readBases(
     file: string,
     { sources, files }: ExtendsScope,
-    place: Place,
+    place: SourceLocation,
   ): Promise<BaseServices> {
     const known = files.get(file);
     if (known !== undefined) return known;
@@ -235,7 +239,7 @@ function entriesOf(root: Node | undefined, key: string): ReadonlyMap<string, Nod
   return section?.kind === "mapping" ? section.entries : new Map();
 }
 
-function requireLocalPath(file: string, place: Place): string {
+function requireLocalPath(file: string, place: SourceLocation): string {
   if (isRemote(file))
     throw new ComposeError(
       "not-found",

@@ -1,6 +1,6 @@
 // Which files make up a project, and which variables it sees.
 import { delimiter, dirname, join, resolve } from "node:path";
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import type { LoadOptions } from "../options.ts";
 import type { LoadContext } from "../load-context.ts";
 import { readEnvFile } from "../variables/env-file.ts";
@@ -97,7 +97,7 @@ export async function withEnvFiles(
   { env, stored }: Pick<ProjectInputs, "env" | "stored">,
   files: readonly string[],
   reading: LoadContext,
-  place?: Place,
+  place?: SourceLocation,
 ): Promise<Map<string, string>> {
   const values = new Map<string, string>();
   const origins = new Map<string, string>();

@@ -1,4 +1,4 @@
-import type { Notice, Place } from "../errors.ts";
+import type { Notice, SourceLocation } from "../errors.ts";
 import type { Extensible, Named } from "./common.ts";
 import type { Service } from "./service.ts";
 
@@ -15,7 +15,7 @@ export interface Project {
   readonly overrides?: readonly VariableOverride[] | undefined;
   readonly notices: readonly Notice[];
   /** Returns the source location of a model path, such as `["services", "web", "ports", 0]`. For a default value, returns that of the nearest ancestor. */
-  locate(path: readonly (string | number)[]): Place | undefined;
+  locate(path: readonly (string | number)[]): SourceLocation | undefined;
   /** Whether a part of the model, such as the `source` of a bind mount, was written as a relative path. The model has it absolute. */
   wasRelative(path: readonly (string | number)[]): boolean;
   /** Whether a path in the model was written with a leading `${PWD}`. */

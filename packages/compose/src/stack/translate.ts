@@ -18,7 +18,7 @@ import { translateService } from "./service.ts";
 import { SourcePlaceholders } from "./sources.ts";
 import { standbyLabelsOf } from "./standby.ts";
 import { serviceName, sortedEntries, validName } from "./text.ts";
-import type { Deployed, Translation } from "./translation.ts";
+import type { DeployedResources, Translation } from "./translation.ts";
 import { withInheritedMounts } from "./volumes-from.ts";
 
 /**
@@ -27,7 +27,10 @@ import { withInheritedMounts } from "./volumes-from.ts";
  * @param deployed - The stack's deployed services and volumes. Without it, a folder that is a volume there may become files.
  * @throws ComposeError `unsupported`, with a line for each key that a stack does not support.
  */
-export async function translateProject(given: Project, deployed?: Deployed): Promise<Translation> {
+export async function translateProject(
+  given: Project,
+  deployed?: DeployedResources,
+): Promise<Translation> {
   const root = new Diagnostics(withInheritedMounts(given));
   const history = new MountHistory(given, deployed);
   const project = withInheritedMounts(await withPwdMounts(given, history, root));

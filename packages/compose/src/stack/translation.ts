@@ -37,7 +37,7 @@ export type Source =
     };
 
 /** The deployed services and volumes of a stack. They show how earlier deployments stored the project's folders. */
-export interface Deployed {
+export interface DeployedResources {
   /** The services of the stack. */
   readonly services: readonly ServiceSpecJson[];
   /** The volumes of the swarm. They outlive their services. */

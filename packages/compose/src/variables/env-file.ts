@@ -1,5 +1,5 @@
 // Parses env files. Messages never quote a line, because it may hold a password.
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import { substitute, type Variables } from "./substitute.ts";
 
 const NAME = /(?:export[ \t]+)?([\p{L}\p{N}_.[\]-]*)[^\S\n]*(?:([=:])[^\S\n]*|(?=\n|$))/uy;
@@ -25,7 +25,7 @@ export interface EnvFile {
   /** `raw`: all after the `=` is the value. */
   readonly format?: string | undefined;
   /** Where it is named. */
-  readonly place: Place | undefined;
+  readonly place: SourceLocation | undefined;
 }
 
 interface OuterScope extends Variables {
@@ -99,7 +99,7 @@ function parseRaw(text: string, file: string, values: Map<string, string>, outer
   }
 }
 
-function findClosingQuote(text: string, start: number, place: Place): number {
+function findClosingQuote(text: string, start: number, place: SourceLocation): number {
   for (let index = start + 1; index < text.length; index += text[index] === "\\" ? 2 : 1) {
     if (text[index] === text[start]) return index;
   }
@@ -117,7 +117,7 @@ function unescape(text: string): string {
   );
 }
 
-function malformed(place: Place): ComposeError {
+function malformed(place: SourceLocation): ComposeError {
   return new ComposeError(
     "syntax",
     "this line is not NAME=value. A name has no spaces or quotes, and a comment starts with #.",

@@ -1,4 +1,4 @@
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import { checkDepth, type LoadContext } from "../load-context.ts";
 import { mapItems, mapValues, type Node } from "../tree.ts";
 
@@ -20,7 +20,12 @@ export function interpolate(node: Node, variables: Variables): Node {
 }
 
 /** Replaces `$A`, `${A}`, `${A:-default}`, `${A:+other}`, `${A:?message}`, these three without the colon, and `$$`. */
-export function substitute(text: string, place: Place, variables: Variables, depth = 0): string {
+export function substitute(
+  text: string,
+  place: SourceLocation,
+  variables: Variables,
+  depth = 0,
+): string {
   checkDepth(depth, place);
   const { lookup, reading } = variables;
   const references = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-+?]))?)/gi;
@@ -72,7 +77,7 @@ function findClosingBrace(text: string, start: number): number | undefined {
   return last;
 }
 
-function malformed(place: Place): ComposeError {
+function malformed(place: SourceLocation): ComposeError {
   const message =
     "a reference to a variable is malformed. Write ${NAME} or ${NAME:-default}, or $$ for a dollar sign.";
   return new ComposeError("variable", message, place);

@@ -10,7 +10,7 @@ import {
   Parser,
   type YAMLError,
 } from "yaml";
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import { REPARSED_CHARACTERS_MAX } from "../limits.ts";
 import { checkDepth, type LoadContext } from "../load-context.ts";
 import type { Mapping, Node } from "../tree.ts";
@@ -60,10 +60,10 @@ function tokenize(
   text: string,
   file: string,
   reading: LoadContext,
-): { tokens: CST.Token[]; placeAt: (offset: number) => Place } {
+): { tokens: CST.Token[]; placeAt: (offset: number) => SourceLocation } {
   const lines = new LineCounter();
   lines.addNewLine(0);
-  let place: Place = { file, line: 1 };
+  let place: SourceLocation = { file, line: 1 };
   const parser = new Parser((offset) => (place = { file, line: lines.addNewLine(offset) }));
   const tokens: CST.Token[] = [];
   for (const lexeme of new Lexer().lex(text)) {
@@ -74,7 +74,7 @@ function tokenize(
     if (tokens.at(-1)?.type === "error") break;
   }
   for (const token of parser.end()) tokens.push(token);
-  const placeAt = (offset: number): Place => ({ file, line: lines.linePos(offset).line });
+  const placeAt = (offset: number): SourceLocation => ({ file, line: lines.linePos(offset).line });
   const control = text.search(CONTROL_CHARACTER);
   if (control >= 0)
     throw new ComposeError(

@@ -8,7 +8,7 @@ import {
   type Scalar as YamlScalar,
   type YAMLMap,
 } from "yaml";
-import { ComposeError, type Place } from "../errors.ts";
+import { ComposeError, type SourceLocation } from "../errors.ts";
 import type { LoadContext } from "../load-context.ts";
 import { isScalar, listOf, type Mapping, type Node, type Scalar, scalarOf } from "../tree.ts";
 import { readPlain } from "./scalars.ts";
@@ -28,7 +28,7 @@ const UNKNOWN_TAG =
 /** Turns the documents of a file into trees, with their aliases and `<<` resolved. As in Compose, they share their anchors. */
 export function toTrees(
   documents: readonly Document.Parsed[],
-  placeAt: (offset: number) => Place,
+  placeAt: (offset: number) => SourceLocation,
   reading: LoadContext,
 ): Node[] {
   const converter = new Converter(placeAt, reading);
@@ -38,16 +38,16 @@ export function toTrees(
 }
 
 class Converter {
-  readonly #placeAt: (offset: number) => Place;
+  readonly #placeAt: (offset: number) => SourceLocation;
   readonly #reading: LoadContext;
   readonly #anchors = new Map<string, Node>();
 
-  constructor(placeAt: (offset: number) => Place, reading: LoadContext) {
+  constructor(placeAt: (offset: number) => SourceLocation, reading: LoadContext) {
     this.#placeAt = placeAt;
     this.#reading = reading;
   }
 
-  convert(source: ParsedNode | null, place: Place, depth: number): Node {
+  convert(source: ParsedNode | null, place: SourceLocation, depth: number): Node {
     if (source === null) return scalarOf(null, place);
     if (isAlias(source)) return this.#resolve(source, place, depth);
     let node: Node;
@@ -69,7 +69,7 @@ class Converter {
     return node;
   }
 
-  #resolve({ source: name }: Alias, place: Place, depth: number): Node {
+  #resolve({ source: name }: Alias, place: SourceLocation, depth: number): Node {
     const node = this.#anchors.get(name);
     if (node === undefined) {
       const message = `*${name} needs an anchor &${name} that ends before it. If this is meant as text, put it in quotes.`;
@@ -79,7 +79,7 @@ class Converter {
     return { ...node, place };
   }
 
-  #mapping({ items }: YAMLMap.Parsed, place: Place, depth: number): Mapping {
+  #mapping({ items }: YAMLMap.Parsed, place: SourceLocation, depth: number): Mapping {
     const entries = new Map<string, Node>();
     const lines = new Map<string, number>();
     for (const { key, value } of items) {
@@ -124,7 +124,10 @@ function readKey(key: Node): string {
   throw new ComposeError("syntax", message, key.place);
 }
 
-function readScalar({ source: written, type, tag }: YamlScalar.Parsed, place: Place): Scalar {
+function readScalar(
+  { source: written, type, tag }: YamlScalar.Parsed,
+  place: SourceLocation,
+): Scalar {
   const isTyped = tag === undefined ? type === "PLAIN" : /:(?:int|float|bool|null)$/.test(tag);
   if (!isTyped) return scalarOf(written, place);
   const { kind, text } = readPlain(written);

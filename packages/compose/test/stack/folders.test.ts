@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Deployed } from "../../src/stack/index.ts";
+import type { DeployedResources } from "../../src/stack/index.ts";
 import { translate, type Translated } from "./support.ts";
 
 /** A file whose services have these mounts, or these keys. */
@@ -12,7 +12,7 @@ function project(services: Record<string, readonly string[] | object>, rest: obj
 }
 
 /** The swarm after these deployments. It has the services of the last, and the volumes of all. */
-function after(...all: Translated[]): Deployed {
+function after(...all: Translated[]): DeployedResources {
   return {
     services: all.at(-1)!.stack.Services.map(({ Spec }) => Spec),
     volumes: all.flatMap(({ volumes }) => volumes.map(({ name }) => ({ Name: name }))),

@@ -3,12 +3,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { type LoadOptions, loadProject } from "../../src/index.ts";
-import { type Deployed, translateProject } from "../../src/stack/index.ts";
+import { type DeployedResources, translateProject } from "../../src/stack/index.ts";
 import { translate, type Translated, web } from "./support.ts";
 
 const FILES = { file: "a", "site/index.html": "" };
 const mounting = (...mounts: string[]): string => web(`volumes: ${JSON.stringify(mounts)}`);
-const after = ({ stack }: Translated): Deployed => ({
+const after = ({ stack }: Translated): DeployedResources => ({
   services: stack.Services.map(({ Spec }) => Spec),
   volumes: [],
 });
@@ -51,7 +51,7 @@ test("PWD is the folder of the shell, whatever links lead to it", async () => {
   await mkdir(directory);
   await symlink(directory, link);
   await writeFile(join(directory, "compose.yaml"), mounting("${PWD}/data:/data"));
-  const volumesWith = async (options: Partial<LoadOptions>, deployed?: Deployed) => {
+  const volumesWith = async (options: Partial<LoadOptions>, deployed?: DeployedResources) => {
     const project = await loadProject({ directory, ...options });
     return (await translateProject(project, deployed)).volumes.map(({ shown }) => shown);
   };

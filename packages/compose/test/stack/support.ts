@@ -5,7 +5,7 @@ import type { ContainerSpecJson, ServiceSpecJson, StackSpecJson } from "@waggle/
 import { onTestFinished } from "vitest";
 import { formatNotice, isComposeError, loadProject } from "../../src/index.ts";
 import {
-  type Deployed,
+  type DeployedResources,
   type Source,
   type Translation,
   translateProject,
@@ -27,7 +27,7 @@ export interface Translated extends Pick<Translation, "volumes" | "leftVolumes" 
 export async function translate(
   text: string,
   folder: Folder = {},
-  deployed?: Deployed,
+  deployed?: DeployedResources,
 ): Promise<Translated> {
   const parent = await mkdtemp(join(tmpdir(), "waggle-compose-"));
   onTestFinished(() => rm(parent, { recursive: true }));

@@ -67,16 +67,16 @@ function writeReport({
   warnings,
 }: DiskReport): Pick<NodeDisksJson, "Disks" | "Uses" | "Warnings"> {
   return {
-    Disks: disks.map(({ mountPoint, room, isReadOnly }) => ({
+    Disks: disks.map(({ mountPoint, room: space, isReadOnly }) => ({
       MountPoint: mountPoint,
       Room:
-        room === undefined
+        space === undefined
           ? null
           : {
-              TotalBytes: room.totalBytes,
-              FreeBytes: room.freeBytes,
-              TotalInodes: room.totalInodes,
-              FreeInodes: room.freeInodes,
+              TotalBytes: space.totalBytes,
+              FreeBytes: space.freeBytes,
+              TotalInodes: space.totalInodes,
+              FreeInodes: space.freeInodes,
             },
       ...(isReadOnly === true && { ReadOnly: true }),
     })),

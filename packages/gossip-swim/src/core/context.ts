@@ -3,7 +3,7 @@ import type { SwimConfig } from "../config.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
 import type { SwimHooks } from "../hooks.ts";
 import type { RandomSource, ResolvedSwimOptions } from "../options.ts";
-import type { Effect, Purpose, Timer } from "./effects.ts";
+import type { Effect, TimerPurpose, Timer } from "./effects.ts";
 import { encodeMessage } from "../codec/message/encode-message.ts";
 import { assert } from "../internal/assert.ts";
 import { ipBytes } from "../ip.ts";
@@ -126,7 +126,7 @@ export class Context {
   }
 
   /** Schedules a timer. An infinite delay schedules none. */
-  schedule(purpose: Purpose | Timer, delayMs: number): void {
+  schedule(purpose: TimerPurpose | Timer, delayMs: number): void {
     if (delayMs === Infinity) return;
     const inMs = Math.max(0, delayMs);
     this.emit({

@@ -9,7 +9,7 @@ export type StreamId = number;
 export type RoundKind = "gossip" | "batch" | "probe-round" | "sync" | "reconnect";
 
 /** The purpose of a timer. The core ignores outdated timers, which it recognises by `turn` or `sequence`. */
-export type Purpose =
+export type TimerPurpose =
   | { readonly kind: RoundKind; readonly turn: number }
   | { readonly kind: "batch-missing" }
   | {
@@ -19,7 +19,7 @@ export type Purpose =
   | { readonly kind: "suspicion"; readonly slot: number; readonly turn: number };
 
 /** A timer and its due time. A late timer shows that the process was stalled. It may be repeated once. */
-export type Timer = Purpose & { readonly dueMs: number; readonly isRepeated?: boolean };
+export type Timer = TimerPurpose & { readonly dueMs: number; readonly isRepeated?: boolean };
 
 /**
  * An instruction for the driver, as plain data. Execute effects in order. The core copes with effects that are late or

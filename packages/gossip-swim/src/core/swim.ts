@@ -5,7 +5,7 @@ import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCore, SwimCounts } from "../swim.ts";
 import type { Effect, StreamId, Timer } from "./effects.ts";
 import type { Slot } from "./members/directory.ts";
-import type { SuspicionStory } from "./members/suspicion-history.ts";
+import type { SuspicionRecord } from "./members/suspicion-history.ts";
 import { noBytes } from "../codec/bytes.ts";
 import { decodePacket } from "../codec/packet/decode-packet.ts";
 import { isCodecError, SwimError } from "../errors.ts";
@@ -283,7 +283,7 @@ class Swim implements SwimCore {
     return slot === undefined ? undefined : this.#membership.memberAt(slot);
   }
 
-  explain(name: string): SuspicionStory | undefined {
+  explain(name: string): SuspicionRecord | undefined {
     return this.#membership.historyOf(name);
   }
 

@@ -1,6 +1,6 @@
 import type { Address, Seed } from "../address.ts";
 import type { Effect, Timer } from "../core/effects.ts";
-import type { SuspicionStory } from "../core/members/suspicion-history.ts";
+import type { SuspicionRecord } from "../core/members/suspicion-history.ts";
 import type { CoreEvent, MemberEvent } from "../events.ts";
 import type { CallbackGuard } from "../callback-guard.ts";
 import type { SwimHooks } from "../hooks.ts";
@@ -121,7 +121,7 @@ class Driver implements SwimDriver {
     return this.#core.member(name);
   }
 
-  explain(name: string): SuspicionStory | undefined {
+  explain(name: string): SuspicionRecord | undefined {
     return this.#core.explain(name);
   }
 

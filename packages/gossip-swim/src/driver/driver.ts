@@ -1,5 +1,5 @@
 import type { Address } from "../address.ts";
-import type { SuspicionStory } from "../core/members/suspicion-history.ts";
+import type { SuspicionRecord } from "../core/members/suspicion-history.ts";
 import type { MemberEvent } from "../events.ts";
 import type { Member } from "../member.ts";
 import type { BroadcastOptions, SwimCounts } from "../swim.ts";
@@ -46,7 +46,7 @@ export interface SwimDriver extends Disposable {
   members(): Member[];
   member(name: string): Member | undefined;
   /** Describes the current or last suspicion of a member: who suspected it, who confirmed, and how it ended. */
-  explain(name: string): SuspicionStory | undefined;
+  explain(name: string): SuspicionRecord | undefined;
   status(): SwimDriverStatus;
   /** Subscribes to changes of other members, in order. Returns an unsubscribe function. */
   subscribe(listener: (event: MemberEvent) => void): () => void;

@@ -4,7 +4,7 @@ import type { CoreEvent } from "../events.ts";
 import type { CallbackGuard } from "../callback-guard.ts";
 import { startSwimMember, type SwimMember } from "../node/member.ts";
 import type { SerfEvent, TaggedMember } from "./core/member.ts";
-import type { SerfAnswer } from "./core/open-queries.ts";
+import type { SerfQueryResponse } from "./core/open-queries.ts";
 import type { SerfMemberOptions, SerfQueryOptions } from "./options.ts";
 import { noBytes } from "../codec/bytes.ts";
 import { encodeText } from "../codec/text.ts";
@@ -57,7 +57,7 @@ export interface SerfMember {
     name: string,
     payload?: Uint8Array,
     options?: SerfQueryOptions,
-  ): AsyncIterableIterator<SerfAnswer, undefined>;
+  ): AsyncIterableIterator<SerfQueryResponse, undefined>;
   /**
    * Leaves gracefully, so that others see this member as left, not failed. Broadcasts Serf's leave message, then
    * SWIM's; each may take `leaveTimeoutMs`. Further calls wait for the same result. Call `close` afterwards.
@@ -196,13 +196,13 @@ class SerfNode implements SerfMember {
     name: string,
     payload: Uint8Array = noBytes,
     options: SerfQueryOptions = {},
-  ): AsyncIterableIterator<SerfAnswer, undefined> {
+  ): AsyncIterableIterator<SerfQueryResponse, undefined> {
     this.#assertActive();
     const { signal, acks = true, relays = 0, names, tags } = options;
     const { timeoutMs = this.#queryTimeoutMs } = options;
     const asked = { ...ownMessage(name, payload), timeoutMs, wantsAck: acks, relays, names, tags };
     let stop = (): void => undefined;
-    const start = (answers: ReadableStreamDefaultController<SerfAnswer>): void => {
+    const start = (answers: ReadableStreamDefaultController<SerfQueryResponse>): void => {
       const query = this.serf.startQuery(asked, (answer) => {
         answers.enqueue(answer);
       });

@@ -57,7 +57,7 @@ export async function admit(
     for (const address of machines.flatMap((machine) => machine.addresses)) admitted.add(address);
     await firewalls.open(await firewalls.compare(machines));
   };
-  const settle = async (id: string): Promise<void> => {
+  const reconcileRules = async (id: string): Promise<void> => {
     const peers = await listPeers(manager);
     const changes = await firewalls.compare(
       peers.map((peer) => (peer.node?.ID === id ? { ...peer, login } : peer)),
@@ -69,12 +69,12 @@ export async function admit(
   await open();
   const node = await enter(open).catch(async (error: unknown) => {
     // The original error is more useful.
-    if (nodeId === "") await settle(nodeId).catch(() => undefined);
+    if (nodeId === "") await reconcileRules(nodeId).catch(() => undefined);
     throw error;
   });
   const sources = otherSources(candidates, node, await manager.nodes.list());
   await recordPeer(manager, node, { firewalls: firewallsIn(login.facts), sources });
-  await settle(node.ID);
+  await reconcileRules(node.ID);
   return node;
 }
 

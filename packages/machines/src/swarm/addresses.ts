@@ -24,7 +24,7 @@ export async function findAddresses(ssh: Ssh, facts: MachineFacts): Promise<Addr
 }
 
 /** The address of a swarm's first node: a public one if it has one, because the next machine may be at another provider. */
-export function firstAddress({ inner, outer }: Addresses): string | undefined {
+export function firstNodeAdvertiseAddress({ inner, outer }: Addresses): string | undefined {
   return [inner, outer].find((ip) => ip !== undefined && isPublicAddress(ip)) ?? inner;
 }
 

@@ -5,7 +5,7 @@ import { MachineError } from "../errors.ts";
 import { JOIN_TIMEOUT_MS, MANAGERS_WANTED } from "../limits.ts";
 import type { Session } from "../session.ts";
 import type { DockerSwarmCoexistence } from "../setup-messages.ts";
-import { type Addresses, firstAddress, joinAddresses } from "./addresses.ts";
+import { type Addresses, firstNodeAdvertiseAddress, joinAddresses } from "./addresses.ts";
 
 /** What the user has chosen for a new node. */
 export interface NewNodeOptions {
@@ -25,7 +25,7 @@ export interface JoiningMachine extends NewNodeOptions {
 export function addressOfFirst(choices: NewNodeOptions, addresses: Addresses): string | undefined {
   return (
     choices.advertiseAddr ??
-    (choices.listenAddr === undefined ? firstAddress(addresses) : undefined)
+    (choices.listenAddr === undefined ? firstNodeAdvertiseAddress(addresses) : undefined)
   );
 }
 

@@ -8,7 +8,7 @@ export function groupsOf(
   const together = volumes.filter(({ Name }) => !alone.includes(Name));
   const groups = new Map<string, string[]>();
   for (const volume of together) {
-    const key = `${volume.Node?.ID} ${volume.Group ?? groupOfEarlierRelease(volume, together)}`;
+    const key = `${volume.Node?.ID} ${volume.Group ?? inferLegacyGroup(volume, together)}`;
     groups.set(key, [...(groups.get(key) ?? []), volume.Name]);
   }
   const singles = volumes.filter(({ Name }) => alone.includes(Name)).map(({ Name }) => [Name]);
@@ -16,10 +16,7 @@ export function groupsOf(
 }
 
 /** Computes a group for managers of earlier releases, which report none: all volumes of a node that are connected by shared services. */
-function groupOfEarlierRelease(
-  volume: PinnedVolumeJson,
-  volumes: readonly PinnedVolumeJson[],
-): string {
+function inferLegacyGroup(volume: PinnedVolumeJson, volumes: readonly PinnedVolumeJson[]): string {
   const onSameNode = volumes.filter(({ Node }) => Node?.ID === volume.Node?.ID);
   const members = new Set([volume]);
   // Iterating a set also visits the elements added meanwhile, so this computes the transitive closure.

@@ -6,13 +6,13 @@ import type { Executor, RecordFiles } from "@waggle/swarm-agent";
 import type { DockerExecutor, DockerExecutorOptions } from "@waggle/swarm-agent/docker";
 import type { DiskMeter, TcpSocket } from "@waggle/swarm-agent/internal";
 import type { Entropy } from "@waggle/swarm-identity";
-import type { AcmeAnswer, AcmeRequest } from "@waggle/swarm-identity/acme";
+import type { AcmeResponse, AcmeRequest } from "@waggle/swarm-identity/acme";
 import type { NodeDescription } from "@waggle/swarm-state";
 import type { Address, Transport } from "@waggle/transport";
 import type { TlsTransport, TlsTransportOptions } from "@waggle/transport/tls";
 import type { Host } from "./addresses.ts";
 import type { Clock } from "./clock.ts";
-import type { NodeSetup, Tenancy } from "./setup.ts";
+import type { NodeSetup, DataDirectoryHistory } from "./setup.ts";
 
 /** Everything that a node uses of its machine. `system/` is the real one, `testing/` a simulated one. */
 export interface Platform {
@@ -81,7 +81,7 @@ export interface WebPort {
       readonly trustedRoots?: string | undefined;
       readonly bytesMax: number;
     },
-  ): Promise<AcmeAnswer>;
+  ): Promise<AcmeResponse>;
 }
 
 type ExecutorContext = NodeSetup & { readonly platform: Platform };
@@ -151,7 +151,7 @@ export interface Machine {
   /** Opens the record of the nodes that have used this data directory. If absent, their leftovers are not removed. */
   openTenancy?(
     context: Pick<NodeSetup, "dataDirectory" | "engineSocket" | "lateEngine" | "logger">,
-  ): Promise<Tenancy>;
+  ): Promise<DataDirectoryHistory>;
 }
 
 export type MachineFacts = Pick<

@@ -56,7 +56,7 @@ export interface NodeSetup {
   readonly logger: Logger;
   readonly conditions: Conditions;
   /** Cleans up after earlier nodes that used this data directory. Default: no clean-up. */
-  readonly tenancy?: Tenancy | undefined;
+  readonly tenancy?: DataDirectoryHistory | undefined;
   /** Called when the managers reject this node because another process, at `address`, uses the same node id. */
   readonly onCopyRefused?: (address: string) => void;
   /** Called when the member should start again at the machine's new address, unless it has `stopped` by then. */
@@ -70,7 +70,7 @@ export interface NodeSetup {
 /**
  * Records which nodes have used the data directory, and cleans up what earlier ones left on this machine. No method rejects.
  */
-export interface Tenancy {
+export interface DataDirectoryHistory {
   /** Removes the leftovers of earlier nodes. Call it if this node has no identity yet. */
   endPredecessors(): Promise<void>;
   /** Registers a member. Call it before the member uses the machine. */

@@ -149,7 +149,7 @@ export async function startManager(options: StartManagerOptions): Promise<Runnin
     onChange: options.onManagersChanged,
   });
   const dialer = new ManagerDialer({ network, gossip, peers });
-  const { storage, room: spaceGuard } = await openStorage(options, () => raft.transferLeadership());
+  const { storage, spaceGuard } = await openStorage(options, () => raft.transferLeadership());
   const dialForCalls = (raftId: number) => dialer.dial(raftId, PROTOCOLS.managerCalls.name);
   const { nodeId } = identity;
   const prepared = prepareMonitor({ nodeId, store, peers, gossip, platform, dial: dialForCalls });
@@ -238,7 +238,7 @@ async function openStorage(
   handOver: () => Promise<unknown>,
 ): Promise<{
   readonly storage: FileRaftStore;
-  readonly room: ReturnType<typeof createLogSpaceGuard>;
+  readonly spaceGuard: ReturnType<typeof createLogSpaceGuard>;
 }> {
   const directory = join(dataDirectory, logFolderOf(identity.manager));
   const spaceGuard = createLogSpaceGuard(disk, directory);
@@ -256,7 +256,7 @@ async function openStorage(
     witnessFile,
     mustExist: hadLog(identity),
   });
-  return { storage, room: spaceGuard };
+  return { storage, spaceGuard };
 }
 
 interface RaftDependencies {

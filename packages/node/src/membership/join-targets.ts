@@ -7,8 +7,8 @@ import {
   adviseListenAddress,
   DEFAULT_PORT,
   invalidAddress,
-  readTypedAddress,
-} from "../peer/network/typed-address.ts";
+  parseAddressOption,
+} from "../peer/network/address-option.ts";
 
 /** A manager to join. */
 export interface JoinTarget {
@@ -25,7 +25,7 @@ export async function resolveJoinTargets(
   return Promise.all(
     texts.map(async (text) => {
       const name = "address of a manager";
-      const typed = readTypedAddress(text, name);
+      const typed = parseAddressOption(text, name);
       const [ip] = isIP(typed.host) === 0 ? await host.lookUp(typed.host) : [typed.host];
       if (ip === undefined) throw invalidAddress(text, name, "the host name does not resolve");
       return { address: { host: typed.host, port: typed.port ?? DEFAULT_PORT }, ip };

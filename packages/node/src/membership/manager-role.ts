@@ -5,7 +5,7 @@ import { STATE_VERSION } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
 import type { Platform } from "../base/platform.ts";
 import { callAnyManager } from "../peer/rpc/call-managers.ts";
-import type { AuthorityAnswer, AuthorityClient } from "../protocols/certificates/calls.ts";
+import type { AuthorityResponse, AuthorityClient } from "../protocols/certificates/calls.ts";
 import { ownPeer } from "../protocols/certificates/own-certificate.ts";
 import type { Peer } from "../peer/network/peer.ts";
 import type { Dashboard } from "../manager/dashboard/dashboard.ts";
@@ -45,7 +45,7 @@ export class ManagerRole {
   /** After a lost log: ends the requests to remove this node's member from the Raft group. */
   #retiring: AbortController | undefined;
   /** The response to these requests. */
-  #retired: AuthorityAnswer | undefined;
+  #retired: AuthorityResponse | undefined;
   #isRemoved = false;
   #isQueued = false;
   #cancelRetry: (() => void) | undefined;
@@ -200,7 +200,7 @@ export class ManagerRole {
    * Replaces the Raft id after the group has removed it. Until then nothing was changed, so an operator could still put the
    * log back. After a crash before the deletion, the old log does not fit the new key, and counts as lost again.
    */
-  async #replaceRaftId({ trust, managers }: AuthorityAnswer): Promise<void> {
+  async #replaceRaftId({ trust, managers }: AuthorityResponse): Promise<void> {
     const { context, identity } = this.#options;
     const others = managers.filter(({ nodeId }) => nodeId !== identity.current.nodeId);
     identity.adoptTrust(trust);

@@ -8,7 +8,7 @@ import { formatAddress } from "@waggle/transport";
 import { messageOf, NodeError } from "../base/errors.ts";
 import type { Logger } from "../base/logger.ts";
 import type { MetricFamily, MetricSample } from "../base/metrics-registry.ts";
-import { resolveListenAddress } from "../peer/network/typed-address.ts";
+import { resolveListenAddress } from "../peer/network/address-option.ts";
 import { thisHost } from "../system/this-host.ts";
 import {
   METRICS_CONNECTIONS_MAX,

@@ -93,9 +93,9 @@ async function keepTaken(
 }
 
 async function take(proxySocket: string, options: DockerSocketOptions): Promise<void> {
-  const { provideSteadySocket } = await import("@waggle/swarm-agent/internal");
+  const { ensureProxySocket } = await import("@waggle/swarm-agent/internal");
   await ensureSharedFolder();
-  await provideSteadySocket(proxySocket, resolve(options.socketPath));
+  await ensureProxySocket(proxySocket, resolve(options.socketPath));
   const isNew = ((await stat(proxySocket)).mode & 0o060) === 0;
   if (isNew) await grantGroupAccess(proxySocket, options.socketGroup);
   const holder = readProxyTarget();

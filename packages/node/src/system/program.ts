@@ -10,7 +10,9 @@ export function installedProgram(): NodeProgram {
     const { name, version } = JSON.parse(manifest) as { name: string; version: string };
     if (name !== "@waggle/node") throw new Error(`found the package ${name}`);
     const isSource = import.meta.url.endsWith(".ts");
-    const file = fileURLToPath(new URL(`stand-in-main.${isSource ? "ts" : "js"}`, import.meta.url));
+    const file = fileURLToPath(
+      new URL(`fallback-dns-main.${isSource ? "ts" : "js"}`, import.meta.url),
+    );
     const options = isSource ? ["--conditions=@waggle/source"] : [];
     return { version, nameStandIn: [process.execPath, ...options, file] };
   } catch (cause) {

@@ -1,5 +1,5 @@
 import type { SwimDriver } from "@waggle/gossip-swim/driver";
-import type { RaftNode, Tenure } from "@waggle/raft";
+import type { RaftNode, LeadershipTerm } from "@waggle/raft";
 import type { Store } from "./store.ts";
 import { mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { nodeId } from "@waggle/raft";
 export async function addMembers(
   node: RaftNode,
   gossip: SwimDriver,
-  { signal }: Tenure,
+  { signal }: LeadershipTerm,
 ): Promise<never> {
   for (;;) {
     for (const { name, state } of gossip.members()) {
@@ -32,7 +32,7 @@ export async function addMembers(
 export async function exportValues(
   store: Store,
   folder: string,
-  { signal, token }: Tenure,
+  { signal, token }: LeadershipTerm,
 ): Promise<never> {
   const file = join(folder, `${token}.json`);
   console.log(`leading; exports to ${file}`);

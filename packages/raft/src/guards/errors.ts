@@ -21,7 +21,7 @@ export function storeContractError(what: string): RaftNodeError {
 }
 
 /** Aborts a snapshot that must not be stored. The node keeps its log, and continues. */
-export class DoubtfulSnapshot extends RaftNodeError {
+export class SnapshotRejectedError extends RaftNodeError {
   constructor(what: string) {
     super("state-machine", `the state machine's snapshot ${what}`);
   }

@@ -1,6 +1,6 @@
 import type { StateMachine } from "../state-machine.ts";
 import { isBytes, typeNameOf } from "../internal/is-bytes.ts";
-import { DoubtfulSnapshot, machineFailure, stateMachineContractError } from "./errors.ts";
+import { SnapshotRejectedError, machineFailure, stateMachineContractError } from "./errors.ts";
 
 interface SnapshotContext {
   /** The iterators and streams that gave chunks for earlier snapshots. */
@@ -63,7 +63,7 @@ async function* checkedChunks(
     }
     if (last !== undefined) return;
     if (wasRead) {
-      throw new DoubtfulSnapshot(
+      throw new SnapshotRejectedError(
         "was already read, and has no chunk. It was not stored, and the log is unchanged. Create a new stream in each call",
       );
     }

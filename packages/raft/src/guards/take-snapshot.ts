@@ -4,7 +4,7 @@ import type { ResolvedOptions } from "../options.ts";
 import type { StateMachine } from "../state-machine.ts";
 import { Readable } from "node:stream";
 import { inspect, isDeepStrictEqual } from "node:util";
-import { DoubtfulSnapshot, machineFailure, stateMachineContractError } from "./errors.ts";
+import { SnapshotRejectedError, machineFailure, stateMachineContractError } from "./errors.ts";
 import { SNAPSHOT_CHUNKS_PER_SLICE } from "./limits.ts";
 import { saveAndVerifySnapshot } from "./store.ts";
 
@@ -51,7 +51,7 @@ async function* withSizeLimit(
   for await (const chunk of chunks) {
     bytes += chunk.byteLength;
     if (bytes > limits.snapshotBytesMax) {
-      throw new DoubtfulSnapshot(
+      throw new SnapshotRejectedError(
         `has not ended after ${limits.snapshotBytesMax} bytes. If the state is so large, raise limits.snapshotBytesMax`,
       );
     }

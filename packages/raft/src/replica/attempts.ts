@@ -1,12 +1,12 @@
 import type { ProposalPlace } from "../errors.ts";
 import type { ForwardResponse } from "../network/forwarding.ts";
 import type { AppliedBatch, AppliedResult } from "./applier.ts";
-import type { Applied } from "./proposals.ts";
+import type { ProposalResult } from "./proposals.ts";
 import { crc32 } from "../internal/crc32.ts";
 import { UNANSWERED_ENTRIES_MAX } from "../limits.ts";
 
 /** The outcome of an attempt. `unknown`: it may have been applied. Any other string means that it was not applied and never will be. */
-export type AttemptOutcome = Applied | "unknown" | "lost" | Exclude<ForwardResponse, number>;
+export type AttemptOutcome = ProposalResult | "unknown" | "lost" | Exclude<ForwardResponse, number>;
 
 /** A proposal that was sent to the leader of a term. */
 export interface Attempt {
@@ -123,6 +123,6 @@ function keyOf({ term, index }: ProposalPlace): string {
   return `${term} ${index}`;
 }
 
-function appliedOf({ index, result }: Applied): Applied {
+function appliedOf({ index, result }: ProposalResult): ProposalResult {
   return { index, result };
 }

@@ -11,7 +11,7 @@ export interface EntryPosition extends ProposalPlace {
 }
 
 /** The result of a proposal. @sealed */
-export interface Applied<R = unknown> {
+export interface ProposalResult<R = unknown> {
   readonly index: LogIndex;
   /** The value that the state machine's `apply` returned for it. */
   readonly result: R;
@@ -20,7 +20,7 @@ export interface Applied<R = unknown> {
 interface PendingProposal {
   readonly data: Uint8Array;
   /** Settles the promise once. */
-  readonly settle: (outcome: Applied | RaftNodeError) => void;
+  readonly settle: (outcome: ProposalResult | RaftNodeError) => void;
   readonly isSettled: () => boolean;
   /** Time from the recorder. */
   readonly proposedMs: number;
@@ -85,7 +85,7 @@ export class Proposals {
     data: Uint8Array,
     signal: AbortSignal | undefined,
     onPlaced?: (place: EntryPosition) => void,
-  ): Promise<Applied> {
+  ): Promise<ProposalResult> {
     if (this.#isHeld) {
       const reason = "leadership is being handed over";
       return Promise.reject(new RaftNodeError("transfer-in-progress", reason));
@@ -103,7 +103,7 @@ export class Proposals {
   }
 
   /** Tracks an entry that Raft has already accepted. */
-  track(place: EntryPosition): Promise<Applied> {
+  track(place: EntryPosition): Promise<ProposalResult> {
     const { promise, pending } = this.#open(new Uint8Array(0), undefined);
     this.#trackInFlight(pending, place);
     return promise;
@@ -197,15 +197,15 @@ export class Proposals {
   #open(
     data: Uint8Array,
     signal: AbortSignal | undefined,
-  ): { readonly promise: Promise<Applied>; readonly pending: PendingProposal } {
-    const { promise, resolve, reject } = withResolvers<Applied>();
+  ): { readonly promise: Promise<ProposalResult>; readonly pending: PendingProposal } {
+    const { promise, resolve, reject } = withResolvers<ProposalResult>();
     let settled = false;
-    const answer = (outcome: Applied | RaftNodeError): void => {
+    const answer = (outcome: ProposalResult | RaftNodeError): void => {
       signal?.removeEventListener("abort", abort);
       if (outcome instanceof RaftNodeError) reject(outcome);
       else resolve(outcome);
     };
-    const settle = (outcome: Applied | RaftNodeError): void => {
+    const settle = (outcome: ProposalResult | RaftNodeError): void => {
       if (settled) return;
       settled = true;
       this.#count -= 1;

@@ -4,7 +4,7 @@ import type { PeerLinks } from "../network/links.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { Applier } from "./applier.ts";
 import type { Leadership } from "./leadership.ts";
-import type { Applied, EntryPosition, Proposals } from "./proposals.ts";
+import type { ProposalResult, EntryPosition, Proposals } from "./proposals.ts";
 import { RaftNodeError } from "../errors.ts";
 import { isCode } from "../internal/is-code.ts";
 import { toNodeError } from "./call-errors.ts";
@@ -28,7 +28,7 @@ export function propose(
   data: Uint8Array,
   signal?: AbortSignal,
   onPlaced?: (place: EntryPosition) => void,
-): Promise<Applied> {
+): Promise<ProposalResult> {
   const { leadership, applier } = replica;
   // Check only the cached leader, because this runs for every proposal. If it is stale, the core rejects the proposal later.
   if (leadership.leader !== replica.core.id) leadership.check();

@@ -3,7 +3,7 @@ import type { LogIndex, NodeId, RaftCore, SnapshotMetadata } from "@waggle/raft-
 import type { RaftStore } from "@waggle/raft-storage";
 import type { ResolvedOptions } from "../options.ts";
 import { logIndex } from "@waggle/raft-core";
-import { DoubtfulSnapshot } from "../guards/errors.ts";
+import { SnapshotRejectedError } from "../guards/errors.ts";
 import { storeSnapshot } from "../guards/take-snapshot.ts";
 import { Watchdog } from "../guards/watchdog.ts";
 import { isCode } from "../internal/is-code.ts";
@@ -157,7 +157,7 @@ export class Snapshotter {
       options.logger.info("took a snapshot", { index: position.index });
     } catch (error) {
       if (isCode(error, "stale-snapshot", "closed")) return;
-      if (error instanceof DoubtfulSnapshot) {
+      if (error instanceof SnapshotRejectedError) {
         this.#rejectedSnapshot = { index: position.index, error };
         this.#staleBytesBefore = staleBytes;
         options.logger.error("refused a snapshot, keeping the log", { error });

@@ -5,7 +5,7 @@ import type { ReportExchange } from "../network/report.ts";
 import type { ResolvedOptions } from "../options.ts";
 import type { AppliedBatch, Applier } from "./applier.ts";
 import { type Attempt, type AttemptOutcome, SubmitAttempts } from "./attempts.ts";
-import type { Applied } from "./proposals.ts";
+import type { ProposalResult } from "./proposals.ts";
 import type { ReadRequest } from "./reads.ts";
 import { whyStopped } from "./call-errors.ts";
 import { withResolvers } from "../internal/with-resolvers.ts";
@@ -25,7 +25,7 @@ export interface SubmissionsDependencies {
 
 interface Submission extends ReadRequest {
   readonly data: Uint8Array;
-  readonly settle: (outcome: Applied | RaftNodeError) => void;
+  readonly settle: (outcome: ProposalResult | RaftNodeError) => void;
   /** Set while it may become an entry. There is never more than one such attempt. */
   attempt: Attempt | undefined;
 }
@@ -50,17 +50,17 @@ export class Submissions {
     this.#deps = deps;
   }
 
-  add(data: Uint8Array, request: ReadRequest): Promise<Applied> {
+  add(data: Uint8Array, request: ReadRequest): Promise<ProposalResult> {
     const { pendingProposalsMax, pendingBytesMax } = this.#deps.options.limits;
     const { size } = this.#all;
     if (size >= pendingProposalsMax || (size > 0 && this.#bytes + data.length > pendingBytesMax)) {
       const message = `${size} submitted proposals (${this.#bytes} bytes) have no result yet`;
       return Promise.reject(new RaftNodeError("overloaded", message));
     }
-    const { promise, resolve, reject } = withResolvers<Applied>();
+    const { promise, resolve, reject } = withResolvers<ProposalResult>();
     const { signal } = request;
     const abort = (): void => fail(submission, "aborted", "the caller aborted", signal?.reason);
-    const settle = (outcome: Applied | RaftNodeError): void => {
+    const settle = (outcome: ProposalResult | RaftNodeError): void => {
       if (!this.#all.delete(submission)) return;
       this.#waiting.delete(submission);
       if (submission.attempt !== undefined) this.#attempts.delete(submission.attempt);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Clock, nodeId, type Tenure } from "../../src/index.ts";
+import { type Clock, nodeId, type LeadershipTerm } from "../../src/index.ts";
 import { withResolvers } from "../../src/internal/with-resolvers.ts";
 import { createTestCluster, type TestMember } from "../../src/testing/index.ts";
 import { Cluster, hostOf } from "../cluster.ts";
@@ -39,7 +39,7 @@ describe("whileLeader", () => {
   it("starts on a present leader, and again only after the previous call has ended", async () => {
     await using cluster = await start();
     const leader = await cluster.elected();
-    const tenures: Tenure[] = [];
+    const tenures: LeadershipTerm[] = [];
     void leader.node.whileLeader(async (tenure) => {
       tenures.push(tenure);
       await cluster.sleep(1_000);

@@ -12,7 +12,7 @@ type WithHandle = Socket & { _handle?: { readonly fd?: number } | null };
 const readBuffer = Buffer.allocUnsafeSlow(BUFFER_BYTES_MAX);
 
 /** The option `onread` of a socket. The chunk is valid only during the call of `receive`. */
-export function readWith(receive: (chunk: Buffer) => void, bytesMax?: number): OnReadOpts {
+export function onReadOptions(receive: (chunk: Buffer) => void, bytesMax?: number): OnReadOpts {
   return {
     buffer: readBuffer.subarray(0, bytesMax),
     callback: (length) => {
@@ -22,13 +22,13 @@ export function readWith(receive: (chunk: Buffer) => void, bytesMax?: number): O
   };
 }
 
-/** Returns a socket for the same connection that reads like {@link readWith}: servers have no option `onread`. */
+/** Returns a socket for the same connection that reads like {@link onReadOptions}: servers have no option `onread`. */
 export function takeAccepted(accepted: WithHandle, receive: (chunk: Buffer) => void): Socket {
   const handle = accepted._handle;
   if (handle?.fd === undefined) return accepted.on("data", receive);
   accepted._handle = null;
   accepted.destroy();
-  return new Socket({ handle, onread: readWith(receive) } as SocketConstructorOpts);
+  return new Socket({ handle, onread: onReadOptions(receive) } as SocketConstructorOpts);
 }
 
 /** Writes what the system takes immediately, and queues a copy of the rest. Returns false if the buffer is full. */

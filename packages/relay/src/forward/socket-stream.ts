@@ -1,6 +1,6 @@
 import { connect, type Socket } from "node:net";
 import type { Address } from "../types.ts";
-import { readWith, takeAccepted, writeNow } from "./fast-socket.ts";
+import { onReadOptions, takeAccepted, writeNow } from "./fast-socket.ts";
 import { Stream } from "./stream.ts";
 
 /** A TCP connection with a client or a target. */
@@ -13,7 +13,11 @@ export class SocketStream extends Stream {
     const onData = (chunk: Buffer): void => this.onData(chunk);
     const socket =
       "host" in source
-        ? connect({ host: source.host, port: source.port, onread: readWith(onData, readBytes) })
+        ? connect({
+            host: source.host,
+            port: source.port,
+            onread: onReadOptions(onData, readBytes),
+          })
         : takeAccepted(source, onData);
     this.socket = socket;
     socket.allowHalfOpen = true;

@@ -9,7 +9,7 @@ import {
 } from "node:tls";
 import { HANDSHAKE_TIMEOUT_MS, IDLE_TUNNELS_MAX, TUNNEL_IDLE_MS } from "../limits.ts";
 import type { Address, Peer, RelayCredentials } from "../types.ts";
-import { readWith } from "./fast-socket.ts";
+import { onReadOptions } from "./fast-socket.ts";
 import { ALPN_NAME, contextOptions, peerIdOf } from "./tls-options.ts";
 import { Tunnel } from "./tunnel.ts";
 
@@ -75,7 +75,7 @@ export class Tunnels {
       secureContext: this.#context,
       rejectUnauthorized: true,
       ALPNProtocols: [ALPN_NAME],
-      onread: readWith((chunk) => tunnel.receive(chunk)),
+      onread: onReadOptions((chunk) => tunnel.receive(chunk)),
     };
     const socket = connect({
       ...options,

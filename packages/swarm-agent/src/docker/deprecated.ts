@@ -1,5 +1,5 @@
 // Earlier releases exported this name from `/docker`, so it stays there.
 export {
   /** @deprecated Internal to Waggle's packages. */
-  provideSteadySocket,
+  ensureProxySocket as provideSteadySocket,
 } from "./socket/socket-proxy.ts";

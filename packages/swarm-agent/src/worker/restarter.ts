@@ -1,7 +1,7 @@
 import { hasEnded, type Task, type TaskStatus } from "@waggle/swarm-state";
 import { sleep } from "@waggle/swarm-state/internal";
-import type { IsolationDetector } from "../alone/isolation-detector.ts";
-import { allowsRestart, type ResumeTasks, whyWaiting } from "../alone/restart-rules.ts";
+import type { IsolationDetector } from "../isolation/isolation-detector.ts";
+import { allowsRestart, type ResumeTasks, whyWaiting } from "../isolation/restart-rules.ts";
 import type { AgentClock } from "../clock.ts";
 import { ExecutorError, textOf } from "../errors.ts";
 import type { AgentLogger } from "../events.ts";

@@ -15,4 +15,11 @@ export {
 } from "./client.ts";
 export { AcmeError, type AcmeErrorCode, isAcmeError } from "./errors.ts";
 export { accountThumbprint } from "./jws.ts";
-export type { AcmeAnswer, AcmeHttp, AcmeOptions, AcmeRequest } from "./session.ts";
+export type {
+  AcmeResponse,
+  /** @deprecated Use `AcmeResponse`. */
+  AcmeResponse as AcmeAnswer,
+  AcmeHttp,
+  AcmeOptions,
+  AcmeRequest,
+} from "./session.ts";

@@ -15,7 +15,7 @@ export interface AcmeRequest {
 }
 
 /** A response from the ACME server. */
-export interface AcmeAnswer {
+export interface AcmeResponse {
   readonly status: number;
   /** The response headers, with lower-case names. */
   readonly headers: Readonly<Record<string, string | undefined>>;
@@ -23,7 +23,7 @@ export interface AcmeAnswer {
 }
 
 /** Sends one request, and follows no redirect. Rejects when the signal is aborted, and beyond `ACME_ANSWER_BYTES_MAX`. */
-export type AcmeHttp = (request: AcmeRequest) => Promise<AcmeAnswer>;
+export type AcmeHttp = (request: AcmeRequest) => Promise<AcmeResponse>;
 
 /** Options of {@link createAcmeClient}. */
 export interface AcmeOptions {
@@ -40,7 +40,7 @@ export interface AcmeOptions {
 }
 
 /** A successful response. */
-export interface Reply extends AcmeAnswer {
+export interface Reply extends AcmeResponse {
   readonly fields: Fields;
 }
 

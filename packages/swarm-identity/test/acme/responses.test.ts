@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { describe, expect, test } from "vitest";
-import { type AcmeAnswer, type AcmeRequest, createAcmeClient } from "../../src/acme/index.ts";
+import { type AcmeResponse, type AcmeRequest, createAcmeClient } from "../../src/acme/index.ts";
 import { createHostAuthority, issueHostCertificate, readHostCertificate } from "../../src/index.ts";
 
 const BASE = "https://authority.test";
@@ -10,7 +10,7 @@ const { certificate, key } = issueHostCertificate(root, "shop.test", {
 });
 const order = { url: `${BASE}/order`, hosts: ["shop.test"], key };
 
-type Answer = Partial<Omit<AcmeAnswer, "body">> & { readonly body?: unknown };
+type Answer = Partial<Omit<AcmeResponse, "body">> & { readonly body?: unknown };
 
 /** A client whose authority gives these answers, after its directory and nonces. The last one repeats. */
 function scripted(...answers: Answer[]) {
@@ -25,7 +25,7 @@ function scripted(...answers: Answer[]) {
     if (request.method === "HEAD") return { headers: { "replay-nonce": "n" } };
     return answers[requests.push(request) - 1] ?? answers.at(-1)!;
   };
-  const http = (request: AcmeRequest): Promise<AcmeAnswer> => {
+  const http = (request: AcmeRequest): Promise<AcmeResponse> => {
     const { status = 200, headers = {}, body = "" } = answerTo(request);
     return Promise.resolve({
       status,

@@ -1,4 +1,4 @@
-import type { AcmeAnswer, AcmeHttp, AcmeRequest } from "../../src/acme/index.ts";
+import type { AcmeResponse, AcmeHttp, AcmeRequest } from "../../src/acme/index.ts";
 import { systemEntropy } from "../../src/entropy.ts";
 import { createHostAuthority } from "../../src/index.ts";
 import { openAuthority } from "../../src/x509/authority.ts";
@@ -35,7 +35,7 @@ export function problem(type: string, detail: string): object {
   return { type: `urn:ietf:params:acme:error:${type}`, detail };
 }
 
-export function answer(status: number, body: unknown, headers = {}): AcmeAnswer {
+export function answer(status: number, body: unknown, headers = {}): AcmeResponse {
   return { status, headers, body: typeof body === "string" ? body : JSON.stringify(body) };
 }
 
@@ -49,7 +49,7 @@ export class StrictAuthority {
   /** The first segment of each request's path. */
   readonly requests: string[] = [];
   /** Runs before each request, and may answer it. */
-  before: (kind: string, request: AcmeRequest) => AcmeAnswer | undefined = () => undefined;
+  before: (kind: string, request: AcmeRequest) => AcmeResponse | undefined = () => undefined;
   /** Whether reads come from a replica of the database that lacks the finalizations. */
   lags = false;
   readonly #root = createHostAuthority("Strict root");
@@ -90,7 +90,7 @@ export class StrictAuthority {
     }
   }
 
-  #answer(kind: string, id: number, { body }: AcmeRequest): AcmeAnswer {
+  #answer(kind: string, id: number, { body }: AcmeRequest): AcmeResponse {
     const urls = {
       newNonce: `${BASE}/nonce`,
       newOrder: `${BASE}/new`,
@@ -113,7 +113,7 @@ export class StrictAuthority {
     return kind === "chain" ? answer(200, order.chain) : this.#show(order);
   }
 
-  #create({ identifiers, replaces }: Payload): AcmeAnswer {
+  #create({ identifiers, replaces }: Payload): AcmeResponse {
     const host = identifiers![0]!.value;
     const alive = this.orders.filter((each) => each.host === host && each.isExpired !== true);
     const isReplaced = (each: Order): boolean =>
@@ -127,7 +127,7 @@ export class StrictAuthority {
     return answer(201, {}, { location: `${BASE}/order/${this.orders.indexOf(order)}` });
   }
 
-  #authorization(order: Order, payload: Payload): AcmeAnswer {
+  #authorization(order: Order, payload: Payload): AcmeResponse {
     if (payload.status === "deactivated") order.authorization.status = "deactivated";
     const { status } = order.authorization;
     const error = status === "invalid" ? problem("connection", "port 80 is closed") : undefined;
@@ -136,7 +136,7 @@ export class StrictAuthority {
     return answer(200, { status, challenges });
   }
 
-  #finalize(order: Order, { csr = "" }: Payload): AcmeAnswer {
+  #finalize(order: Order, { csr = "" }: Payload): AcmeResponse {
     if (order.publicKey !== undefined && this.lags)
       order.error = problem("serverInternal", "finalized twice");
     if (statusOf(order) !== "ready") return answer(403, problem("orderNotReady", "not ready"));
@@ -147,7 +147,7 @@ export class StrictAuthority {
     return this.#show(order);
   }
 
-  #show(order: Order): AcmeAnswer {
+  #show(order: Order): AcmeResponse {
     const id = this.orders.indexOf(order);
     const status = this.lags && statusOf(order) === "processing" ? "ready" : statusOf(order);
     const fields = {
@@ -161,7 +161,7 @@ export class StrictAuthority {
   }
 }
 
-function start(authorization: Authorization): AcmeAnswer {
+function start(authorization: Authorization): AcmeResponse {
   if (authorization.status === "valid") return answer(200, {});
   if (authorization.status !== "pending") return answer(400, problem("malformed", "not pending"));
   if (authorization.hasBegun === true) return answer(409, problem("conflict", "under way"));

@@ -9,7 +9,7 @@ import { gossipKeysDueMs, rotateGossipKeys } from "./gossip-keys.ts";
 import { OVERDUE_GOSSIP_KEY_DELAY_MS, PROPAGATION_MS, SWITCH_MS_PER_NODE } from "./limits.ts";
 import { completeRotation } from "./root-rotation.ts";
 import { type SecuredCluster, securedCluster } from "./secured-cluster.ts";
-import { swarmSizeOf } from "./node-trust.ts";
+import { roundedSwarmSize } from "./node-trust.ts";
 import {
   AUTHORITY_STATE_VERSION,
   beginSwitch,
@@ -115,7 +115,7 @@ export class AuthorityReconciler implements LeaderReconciler {
     const { authority } = cluster;
     if (authority.upgrade?.stage === "switching") {
       const dueMs =
-        authority.upgrade.sinceMs + PROPAGATION_MS + swarmSizeOf(view) * SWITCH_MS_PER_NODE;
+        authority.upgrade.sinceMs + PROPAGATION_MS + roundedSwarmSize(view) * SWITCH_MS_PER_NODE;
       return [{ dueMs, apply: (nowMs) => completeSwitch(cluster, nowMs) }];
     }
     // The issuer keys differ while another rotation is being committed.

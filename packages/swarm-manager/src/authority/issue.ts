@@ -16,7 +16,7 @@ import { lacksCertificate } from "./upgrade.ts";
  * - `new`: a node that the calling manager knows: itself, or a machine with a join token.
  * - `shared-secret`: a worker of an earlier release. It can name any node, so it gets only a first certificate.
  */
-export type Applicant =
+export type CertificateRequester =
   | ({ readonly type: "member" } & ProvenKey)
   | { readonly type: "new"; readonly nodeId: string }
   | { readonly type: "shared-secret"; readonly nodeId: string };
@@ -34,7 +34,7 @@ export interface NodeChain {
  */
 export function issueCertificate(
   tx: Transaction,
-  { applicant, request }: { readonly applicant: Applicant; readonly request: string },
+  { applicant, request }: { readonly applicant: CertificateRequester; readonly request: string },
   crypto: CryptoPort,
 ): NodeChain {
   const cluster = requireAuthority(tx);

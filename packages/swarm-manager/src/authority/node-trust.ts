@@ -8,7 +8,7 @@ export function roleOf({ spec, manager }: Node): NodeRole {
 }
 
 /** Computes `Trust.swarmSize`: the node count, rounded up to a power of two so that it rarely changes. */
-export function swarmSizeOf(view: View): number {
+export function roundedSwarmSize(view: View): number {
   return 2 ** Math.ceil(Math.log2(Math.max(1, view.count("node"))));
 }
 
@@ -36,7 +36,7 @@ export function trustOf(
     revoked: authority.revoked,
     gossip: keys.gossip,
     upgradeStage: authority.upgrade?.stage,
-    swarmSize: swarmSizeOf(view),
+    swarmSize: roundedSwarmSize(view),
     dataPathPort: cluster.dataPathPort,
     encryptNetworks: cluster.spec.encryptNetworks,
     role,

@@ -16,7 +16,7 @@ import {
 import type { TimeSlicer } from "@waggle/swarm-state/turns";
 import { isKeyOfNode } from "../authority/node-key.ts";
 import { securedCluster, usesOnlyCertificates } from "../authority/secured-cluster.ts";
-import { swarmSizeOf, trustOf } from "../authority/node-trust.ts";
+import { roundedSwarmSize, trustOf } from "../authority/node-trust.ts";
 import { type Clock, createTimeSlicer } from "../clock.ts";
 import { deepEqual } from "../internal/deep-equal.ts";
 import { stateVersionOf } from "../internal/state-version-of.ts";
@@ -281,7 +281,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
         else if (object.status.state === "down") this.#onDown(object.id);
         else this.#reauthenticate(this.#byNode.get(object.id));
         if (type !== "delete") this.#confirmRestart(object);
-        trustChanged ||= swarmSizeOf(this.#options.store.view()) !== this.#swarmSize;
+        trustChanged ||= roundedSwarmSize(this.#options.store.view()) !== this.#swarmSize;
       } else if (object.kind === "cluster") {
         this.#onStateVersion(object.stateVersion);
         trustChanged = true;
@@ -290,7 +290,7 @@ class AgentDispatcher implements Dispatcher, SessionHooks {
     this.#assignments.apply(event);
     if (managersChanged) this.managersChanged();
     if (!trustChanged) return;
-    this.#swarmSize = swarmSizeOf(this.#options.store.view());
+    this.#swarmSize = roundedSwarmSize(this.#options.store.view());
     for (const session of this.#byNode.values()) this.#reauthenticate(session);
   }
 

@@ -36,7 +36,7 @@ import type {
   VolumeRestores,
   VolumeWrites,
 } from "./volumes/api.ts";
-import { createPinConfirmer } from "./volumes/confirm-pins.ts";
+import { createVolumeLocationVerifier } from "./volumes/confirm-pins.ts";
 import {
   volumeFailovers,
   volumeHistories,
@@ -49,7 +49,7 @@ import { createVolumeReconciler } from "./volumes/reconciler.ts";
 import { createStandbyCleaner } from "./volumes/standby/cleaner.ts";
 import { createStandbyImageLoader } from "./volumes/standby/images.ts";
 import { createStandbyReconciler } from "./volumes/standby/reconciler.ts";
-import { createStoreMover } from "./volumes/standby/store-mover.ts";
+import { createCopyStoreMover } from "./volumes/standby/store-mover.ts";
 
 /** The reads that the features add to the control API. */
 export interface FeatureReads
@@ -89,9 +89,9 @@ const FEATURES = [
   { writes: since(10, volumeRemovals) },
   { writes: since(13, volumeFailovers), reconciler: createStandbyReconciler },
   { reconciler: createStandbyCleaner },
-  { reconciler: createStoreMover },
+  { reconciler: createCopyStoreMover },
   { reconciler: createStandbyImageLoader },
-  { reconciler: createPinConfirmer },
+  { reconciler: createVolumeLocationVerifier },
   { writes: since(14, backupWrites) },
   { reads: volumeHistories, writes: since(14, volumeRestores) },
   { reads: routeReads },

@@ -1,8 +1,8 @@
 import type { ServiceMode, SwarmObject, View } from "@waggle/swarm-state";
-import type { Wake } from "../planner/planner.ts";
+import type { ScheduledRecheck } from "../planner/planner.ts";
 import { SCAN_BATCH_OBJECTS_MAX } from "./limits.ts";
 
-type Kind = Wake["kind"];
+type Kind = ScheduledRecheck["kind"];
 
 /** Lists all objects of some kinds in batches. Objects that change in the meantime must be checked separately. */
 export class ObjectScan {

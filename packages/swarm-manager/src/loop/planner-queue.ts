@@ -1,6 +1,12 @@
 import { type Change, type ChangeEvent, hasEnded, type View } from "@waggle/swarm-state";
 import { Backoff } from "@waggle/swarm-state/internal";
-import type { ChangedIds, Plan, PlannedChange, Planner, Wake } from "../planner/planner.ts";
+import type {
+  ChangedIds,
+  Plan,
+  PlannedChange,
+  Planner,
+  ScheduledRecheck,
+} from "../planner/planner.ts";
 import { isLive } from "../planner/task-predicates.ts";
 import { changesOnlyStandby } from "../rules/standby.ts";
 import {
@@ -144,7 +150,7 @@ export class MutableChangedIds implements ChangedIds {
     );
   }
 
-  add(kind: Wake["kind"], id: string): void {
+  add(kind: ScheduledRecheck["kind"], id: string): void {
     this[`${kind}s`].add(id);
   }
 
@@ -166,7 +172,7 @@ export class MutableChangedIds implements ChangedIds {
 
 /** Objects to check again at a given time, at most once each. */
 class WakeQueue {
-  readonly #wakes = new Map<string, Wake>();
+  readonly #wakes = new Map<string, ScheduledRecheck>();
   #nextAtMs = Infinity;
 
   /** The earliest time, or sometimes a little earlier. */
@@ -175,15 +181,15 @@ class WakeQueue {
   }
 
   /** Replaces an earlier entry for the same object. */
-  add(wake: Wake): void {
+  add(wake: ScheduledRecheck): void {
     this.#wakes.set(`${wake.kind}/${wake.id}`, wake);
     this.#nextAtMs = Math.min(this.#nextAtMs, wake.atMs);
   }
 
   /** Removes and returns the due entries. */
-  take(nowMs: number): readonly Wake[] {
+  take(nowMs: number): readonly ScheduledRecheck[] {
     if (this.#nextAtMs > nowMs) return [];
-    const due: Wake[] = [];
+    const due: ScheduledRecheck[] = [];
     let nextAtMs = Infinity;
     for (const [key, wake] of this.#wakes) {
       if (wake.atMs > nowMs) nextAtMs = Math.min(nextAtMs, wake.atMs);

@@ -11,7 +11,7 @@ import {
   variants,
 } from "@waggle/swarm-state/schema";
 import type { Trust } from "@waggle/swarm-state";
-import type { Applicant, NodeChain } from "../authority/issue.ts";
+import type { CertificateRequester, NodeChain } from "../authority/issue.ts";
 import { PEM_LENGTH_MAX } from "../authority/limits.ts";
 import { anyText, requestId } from "../requests.ts";
 
@@ -31,7 +31,10 @@ export interface Promotion {
 /** The calls to the leader that `CertificateService` makes. */
 export interface CertificateCalls {
   readonly issueCertificate: {
-    readonly request: Schema<{ readonly applicant: Applicant; readonly request: string }>;
+    readonly request: Schema<{
+      readonly applicant: CertificateRequester;
+      readonly request: string;
+    }>;
     readonly answer: Schema<Grant>;
   };
   readonly completePromotion: { readonly request: Schema<Promotion & { readonly nodeId: string }> };
@@ -49,7 +52,7 @@ const grant = record<Grant>({
 export const CERTIFICATE_CALLS: CertificateCalls = {
   issueCertificate: {
     request: record({
-      applicant: variants<Applicant, "type">("type", {
+      applicant: variants<CertificateRequester, "type">("type", {
         member: {
           schema: record({
             type: oneOf(["member"]),

@@ -13,7 +13,7 @@ import type { Logger } from "../logger.ts";
 import type { JoinService } from "./join-service.ts";
 import type { CryptoPort } from "../ports/crypto.ts";
 import {
-  type Applicant,
+  type CertificateRequester,
   issueCertificate,
   issueProvisional,
   keyNotAccepted,
@@ -35,7 +35,7 @@ export interface CertificateService {
   /** The trust of a node by this manager's state, with the secrets of its role. `undefined` without an authority. */
   trustOf(nodeId: string): Trust | undefined;
   /** Returns a certificate for the key in `request`, after the leader has recorded that key. */
-  issue(applicant: Applicant, request: string): Promise<Grant>;
+  issue(applicant: CertificateRequester, request: string): Promise<Grant>;
   /**
    * Returns the node's trust; needs no leader. With a request for its current key, a manager also gets a provisional
    * certificate. Pass one only if the certificate of `key` has the role manager.
@@ -72,7 +72,7 @@ export class Certificates implements CertificateService {
     return trustOf(this.#options.store.view(), nodeId, { isProven: true });
   }
 
-  issue(applicant: Applicant, request: string): Promise<Grant> {
+  issue(applicant: CertificateRequester, request: string): Promise<Grant> {
     return this.#options.leader.issueCertificate({ applicant, request });
   }
 

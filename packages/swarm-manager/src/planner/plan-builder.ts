@@ -1,6 +1,6 @@
 import type { ObjectDraft, Service, SwarmObject, Task, View, Volume } from "@waggle/swarm-state";
 import { CHANGES_PER_PLAN_MAX, REASONS_PER_PLAN_MAX } from "./limits.ts";
-import type { Plan, PlannedChange, Reason, Wake } from "./planner.ts";
+import type { Plan, PlannedChange, Reason, ScheduledRecheck } from "./planner.ts";
 
 /** Whether a change may still be written. */
 type Condition = (view: View) => boolean;
@@ -17,9 +17,9 @@ export interface PlanBuilder {
    * Makes the planner check the object again at `timeMs`. If called several times for one object, the earliest time
    * counts.
    */
-  wakeAt(timeMs: number, object: Pick<Wake, "kind" | "id">): void;
+  wakeAt(timeMs: number, object: Pick<ScheduledRecheck, "kind" | "id">): void;
   /** Whether the plan's budget allows more changes. If not, the planner immediately continues with `object` in a new plan. */
-  hasBudgetFor(object: Pick<Wake, "kind" | "id">): boolean;
+  hasBudgetFor(object: Pick<ScheduledRecheck, "kind" | "id">): boolean;
   addReason(objectId: string, text: string): void;
   build(): Plan;
 }
@@ -28,8 +28,8 @@ export function createPlanBuilder(planner: string, nowMs: number): PlanBuilder {
   const first: PlannedChange[] = [];
   const changes: PlannedChange[] = [];
   const reasons: Reason[] = [];
-  const wakes = new Map<string, Wake>();
-  const wakeAt = (atMs: number, { kind, id }: Pick<Wake, "kind" | "id">): void => {
+  const wakes = new Map<string, ScheduledRecheck>();
+  const wakeAt = (atMs: number, { kind, id }: Pick<ScheduledRecheck, "kind" | "id">): void => {
     const key = `${kind}/${id}`;
     if (atMs < (wakes.get(key)?.atMs ?? Infinity)) wakes.set(key, { kind, id, atMs });
   };

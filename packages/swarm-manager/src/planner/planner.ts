@@ -33,7 +33,7 @@ export interface Reason {
 }
 
 /** An object to check again at a time (Unix milliseconds), even if it does not change. */
-export interface Wake {
+export interface ScheduledRecheck {
   readonly kind: "service" | "node" | "task";
   readonly id: string;
   readonly atMs: number;
@@ -45,7 +45,7 @@ export interface Plan {
   /** When to call the planner again (Unix milliseconds), even if nothing changes until then. */
   readonly wakeAtMs: number | undefined;
   /** The objects to check then; `wakeAtMs` is the earliest of their times. Absent: the whole state. */
-  readonly wakes?: readonly Wake[];
+  readonly wakes?: readonly ScheduledRecheck[];
   /** At most `REASONS_PER_PLAN_MAX`. */
   readonly reasons: readonly Reason[];
 }
@@ -85,7 +85,7 @@ export interface Planner {
    * The kinds of objects that the planner must see to know the whole state. If given, a large state is read in batches, so that it does not block the event loop: the planner is called with some of these objects at a time, as
    * if they had changed.
    */
-  readonly portionsOf?: readonly Wake["kind"][];
+  readonly portionsOf?: readonly ScheduledRecheck["kind"][];
   /**
    * Whether the planner reads the tasks of each changed node. If many nodes change together, it then gets a few of them
    * at a time. Default: it gets all of them in its next call.

@@ -22,7 +22,7 @@ export interface Suspicion {
 }
 
 /** How long this node has received no gossip from any other. It is then cut off, stalled, or alone. */
-export interface Silence {
+export interface GossipSilence {
   /** Time since the last packet. */
   readonly currentMs: number;
   /** Time since a packet last ended a silence of 2 s or more. `Infinity` if there was none. */
@@ -48,5 +48,5 @@ export interface GossipPort {
   /** How many times longer than usual the node may need to respond, because it or this node is short of CPU. Default 1. */
   slowdown?(nodeId: string): number;
   /** Reports how long no gossip has arrived. Default: this node is never cut off. */
-  silence?(): Silence;
+  silence?(): GossipSilence;
 }

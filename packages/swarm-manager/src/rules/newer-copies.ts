@@ -1,4 +1,4 @@
-import type { SurveyedCopy, View, Volume } from "@waggle/swarm-state";
+import type { CopyInventoryEntry, View, Volume } from "@waggle/swarm-state";
 import { awaitedBackupOf, unconfirmedSince } from "@waggle/swarm-state/internal";
 import { exactTimeText } from "./exact-time.ts";
 import { NAMED_NODES_MAX, SAME_CHANGE_MS } from "./limits.ts";
@@ -14,14 +14,17 @@ function recoveredStateAtMs(volume: Volume): number | undefined {
 }
 
 /** Whether `copy` is known to have later changes than `other`. An empty copy has only the time of its creation. */
-export function isNewer(copy: SurveyedCopy, other: SurveyedCopy | undefined): boolean {
+export function isNewer(copy: CopyInventoryEntry, other: CopyInventoryEntry | undefined): boolean {
   if (copy.isEmpty === true || other === undefined) return false;
   if (other.isEmpty === true) return copy.isEmpty === false;
   return (copy.changedAtMs ?? -Infinity) >= (other.changedAtMs ?? Infinity) + SAME_CHANGE_MS;
 }
 
 /** The copies that may have writes which the volume's own data lack. */
-export function newerCopiesOf<T extends SurveyedCopy>(volume: Volume, copies: readonly T[]): T[] {
+export function newerCopiesOf<T extends CopyInventoryEntry>(
+  volume: Volume,
+  copies: readonly T[],
+): T[] {
   const { nodeId: homeId, newerNodeId, formerNodeIds = [] } = volume;
   const stateAtMs = recoveredStateAtMs(volume);
   // The data of a volume that waits for a backup are in that backup, whatever its node has.
@@ -40,7 +43,7 @@ export function newerCopiesOf<T extends SurveyedCopy>(volume: Volume, copies: re
 }
 
 /** Describes a copy's last change, such as `last changed 2027-01-15 08:01:30 UTC`. */
-export function changeText({ isEmpty, changedAtMs }: Omit<SurveyedCopy, "nodeId">): string {
+export function changeText({ isEmpty, changedAtMs }: Omit<CopyInventoryEntry, "nodeId">): string {
   if (isEmpty === true) return "empty";
   return changedAtMs === undefined
     ? "last change unknown"
@@ -71,9 +74,9 @@ export function copyScanChoices(
   const { name, survey, formerNodeIds = [] } = volume;
   const { copies = [], silentNodeIds = [] } = survey ?? {};
   const changed = newerCopiesOf(volume, copies).filter((copy) => copy.changedAtMs !== undefined);
-  const isOld = (copy: SurveyedCopy): boolean =>
+  const isOld = (copy: CopyInventoryEntry): boolean =>
     formerNodeIds.includes(copy.nodeId) && !changed.includes(copy);
-  const choicesOf = (some: readonly SurveyedCopy[], noun: string): string[] =>
+  const choicesOf = (some: readonly CopyInventoryEntry[], noun: string): string[] =>
     some
       .slice(0, NAMED_NODES_MAX)
       .map(

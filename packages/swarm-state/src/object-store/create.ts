@@ -16,7 +16,14 @@ import type { ObjectStoreOptions, StoreClock } from "./options.ts";
 import { PendingRows } from "./pending-rows.ts";
 import { ReleaseCheck } from "./release-check.ts";
 import { ObjectState } from "./state.ts";
-import type { Log, ObjectEvent, ObjectStore, Updated, WaitOptions, WatchOptions } from "./store.ts";
+import type {
+  Log,
+  ObjectEvent,
+  ObjectStore,
+  TransactionResult,
+  WaitOptions,
+  WatchOptions,
+} from "./store.ts";
 import { printError, systemClock } from "./system.ts";
 import type { RowTransaction } from "./transaction.ts";
 import { TransactionRunner } from "./updates.ts";
@@ -93,7 +100,10 @@ class RowStore {
     return this.view();
   }
 
-  async update<T>(write: (tx: RowTransaction) => T, options?: WaitOptions): Promise<Updated<T>> {
+  async update<T>(
+    write: (tx: RowTransaction) => T,
+    options?: WaitOptions,
+  ): Promise<TransactionResult<T>> {
     return await this.#updates.update(write, this.#call(options));
   }
 

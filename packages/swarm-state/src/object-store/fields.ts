@@ -4,17 +4,17 @@ import { PLAIN_DEPTH_MAX } from "../limits.ts";
 /** The path to a nested value. Numbers are array indexes. */
 export type Path = readonly (string | number)[];
 
-type Container = Readonly<Record<string, unknown>>;
+type ArrayOrPlainObject = Readonly<Record<string, unknown>>;
 
 /** Whether `value` is an array or a plain object. */
-export function isContainer(value: unknown): value is Container {
+export function isArrayOrPlainObject(value: unknown): value is ArrayOrPlainObject {
   if (typeof value !== "object" || value === null) return false;
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null || Array.isArray(value);
 }
 
 function fieldOf(value: unknown, key: string | number): unknown {
-  return isContainer(value) && Object.hasOwn(value, key) ? value[key] : undefined;
+  return isArrayOrPlainObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 }
 
 export function partAt(value: unknown, path: Path): unknown {
@@ -57,12 +57,12 @@ function compare(from: unknown, to: unknown, path: (string | number)[], found: P
   const isArray = Array.isArray(from);
   const areAlike = isArray
     ? Array.isArray(to)
-    : isContainer(from) && isContainer(to) && !Array.isArray(to);
+    : isArrayOrPlainObject(from) && isArrayOrPlainObject(to) && !Array.isArray(to);
   if (!areAlike || path.length > PLAIN_DEPTH_MAX) {
     if (from !== undefined && timeOf(from) !== timeOf(to)) found.push(path.slice());
     return;
   }
-  const [a, b] = [from as Container, to as Container];
+  const [a, b] = [from as ArrayOrPlainObject, to as ArrayOrPlainObject];
   if (isArray && a["length"] !== b["length"]) found.push(path.slice());
   for (const key of isArray ? from.keys() : Object.keys(a)) {
     if (a[key] === b[key]) continue;
@@ -74,7 +74,10 @@ function compare(from: unknown, to: unknown, path: (string | number)[], found: P
 
 /** Returns a date's timestamp. For other values, returns NaN, which equals nothing. */
 function timeOf(value: unknown): number {
-  return typeof value === "object" && value !== null && "getTime" in value && !isContainer(value)
+  return typeof value === "object" &&
+    value !== null &&
+    "getTime" in value &&
+    !isArrayOrPlainObject(value)
     ? Number(value)
     : NaN;
 }
@@ -82,7 +85,7 @@ function timeOf(value: unknown): number {
 /** Whether `stored`, which is JSON data, has a part that `value` lacks. */
 export function lacksPart(value: unknown, stored: unknown): boolean {
   if (value === undefined) return true;
-  if (value === stored || !isContainer(stored)) return false;
+  if (value === stored || !isArrayOrPlainObject(stored)) return false;
   for (const key in stored) if (lacksPart(fieldOf(value, key), stored[key])) return true;
   return false;
 }
@@ -93,12 +96,13 @@ export function isSame(a: unknown, b: unknown): boolean {
 
 export function shallowCopy(value: unknown): unknown {
   if (Array.isArray(value)) return value.slice();
-  return isContainer(value) ? { ...value } : value;
+  return isArrayOrPlainObject(value) ? { ...value } : value;
 }
 
 /** Copies all arrays and plain objects. The copy is not frozen. */
 export function deepCopy(value: unknown, above: readonly unknown[] = []): unknown {
-  if (!isContainer(value) || above.includes(value) || above.length > PLAIN_DEPTH_MAX) return value;
+  if (!isArrayOrPlainObject(value) || above.includes(value) || above.length > PLAIN_DEPTH_MAX)
+    return value;
   const copy = (part: unknown): unknown => deepCopy(part, [...above, value]);
   if (Array.isArray(value)) return value.map(copy);
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, copy(part)]));
@@ -109,7 +113,7 @@ export function withParts(value: unknown, paths: readonly Path[], other?: unknow
   const copy = deepCopy(value);
   for (const path of paths) {
     const [parent, key, part] = [partAt(copy, path.slice(0, -1)), path.at(-1), partAt(other, path)];
-    if (!isContainer(parent) || key === undefined) continue;
+    if (!isArrayOrPlainObject(parent) || key === undefined) continue;
     if (part === undefined) Reflect.deleteProperty(parent, key);
     else Reflect.defineProperty(parent, key, { value: part, enumerable: true });
   }
@@ -119,7 +123,7 @@ export function withParts(value: unknown, paths: readonly Path[], other?: unknow
 /** The paths of all fields of JSON data. */
 export function pathsOf(value: unknown, path: Path = []): Path[] {
   if (Array.isArray(value)) return value.flatMap((item, at) => pathsOf(item, [...path, at]));
-  if (!isContainer(value)) return [];
+  if (!isArrayOrPlainObject(value)) return [];
   return Object.keys(value).flatMap((key) => [
     [...path, key],
     ...pathsOf(value[key], [...path, key]),
@@ -127,9 +131,9 @@ export function pathsOf(value: unknown, path: Path = []): Path[] {
 }
 
 /** Returns a predicate that tests whether its argument equals a value at `path`. An array index in `path` matches every index. */
-export function hasPartAt(value: unknown, path: Path): (part: unknown) => boolean {
+export function createValueMatcher(value: unknown, path: Path): (part: unknown) => boolean {
   const parts = partsAt(value, path);
   const exact = new Set(parts);
   return (part) =>
-    exact.has(part) || (isContainer(part) && parts.some((each) => isSame(each, part)));
+    exact.has(part) || (isArrayOrPlainObject(part) && parts.some((each) => isSame(each, part)));
 }

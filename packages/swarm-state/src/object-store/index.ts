@@ -22,7 +22,9 @@ export type {
 export { createLocalLog } from "./local-log.ts";
 export type { ObjectStoreOptions, StoreClock } from "./options.ts";
 export type {
-  Expected,
+  WritePrecondition,
+  /** @deprecated Use `WritePrecondition`. */
+  WritePrecondition as Expected,
   IdRange,
   Log,
   ObjectChange,
@@ -31,7 +33,9 @@ export type {
   ObjectTransaction,
   ObjectView,
   StoreMachine,
-  Updated,
+  TransactionResult,
+  /** @deprecated Use `TransactionResult`. */
+  TransactionResult as Updated,
   WaitOptions,
   WatchOptions,
 } from "./store.ts";

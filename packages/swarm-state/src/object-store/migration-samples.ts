@@ -3,7 +3,7 @@ import { CursorIterable } from "../core/cursor-iterable.ts";
 import type { TableReader } from "../core/table.ts";
 import { MIGRATED } from "./catalog.ts";
 import { hashOf } from "./conflicts.ts";
-import { isContainer, pathsOf } from "./fields.ts";
+import { isArrayOrPlainObject, pathsOf } from "./fields.ts";
 import type { KindRules } from "./kind-rules.ts";
 import { MIGRATION_SAMPLES, MIGRATION_SAMPLES_KEPT } from "./limits.ts";
 import type { Put, Row } from "./row.ts";
@@ -55,6 +55,6 @@ function sampleOf(row: Row, rules: KindRules): Sample {
 }
 
 function withSortedKeys(_key: string, part: unknown): unknown {
-  if (!isContainer(part) || Array.isArray(part)) return part;
+  if (!isArrayOrPlainObject(part) || Array.isArray(part)) return part;
   return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
 }

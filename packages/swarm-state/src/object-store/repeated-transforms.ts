@@ -2,7 +2,7 @@
 import { StoreError } from "../errors.ts";
 import {
   byField,
-  hasPartAt,
+  createValueMatcher,
   isSame,
   nameOf,
   partAt,
@@ -44,7 +44,7 @@ function suspectsOf({ source, input, output, changed }: Rewrite): Path[] {
     (path) => partAt(output, path) !== undefined,
   );
   return [...byField(present)].flatMap((paths) => {
-    const isStored = hasPartAt(source.value, paths[0]);
+    const isStored = createValueMatcher(source.value, paths[0]);
     const suspect = paths.find(
       (path) => isStored(partAt(input, path)) && !isStored(partAt(output, path)),
     );

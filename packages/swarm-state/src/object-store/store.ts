@@ -32,7 +32,7 @@ export interface ObjectView<K extends Kinds> {
 }
 
 /** The condition of a compare-and-set. */
-export interface Expected {
+export interface WritePrecondition {
   /** The version that the object must have, or 0 if it must not exist. Default: any. */
   readonly version?: number | undefined;
 }
@@ -52,14 +52,14 @@ export interface ObjectTransaction<K extends Kinds> extends ObjectView<K> {
     kind: N,
     id: string,
     value: InputOf<K, N>,
-    expected?: Expected,
+    expected?: WritePrecondition,
   ): void;
   /** Returns whether the object existed. @throws StoreError `out-of-sequence` if it has another version. */
-  delete(kind: keyof K & string, id: string, expected?: Expected): boolean;
+  delete(kind: keyof K & string, id: string, expected?: WritePrecondition): boolean;
 }
 
 /** The outcome of a transaction. @sealed */
-export interface Updated<T> {
+export interface TransactionResult<T> {
   /** What the function returned. */
   readonly result: T;
   /** The version of all objects that it wrote. If it wrote none, the index of the state that it read. */
@@ -145,7 +145,10 @@ export interface ObjectStore<K extends Kinds> extends StoreMachine {
    * @throws what `write` throws. StoreError `unavailable`, `busy`, `too-large`, `misuse`: nothing changed.
    * `unknown-outcome`: the transaction may take effect.
    */
-  update<T>(write: (tx: ObjectTransaction<K>) => T, options?: WaitOptions): Promise<Updated<T>>;
+  update<T>(
+    write: (tx: ObjectTransaction<K>) => T,
+    options?: WaitOptions,
+  ): Promise<TransactionResult<T>>;
   /** One event for each transaction with a matching change, in order. Check {@link ObjectEvent.restored}. */
   watch<N extends keyof K & string = keyof K & string>(
     options?: WatchOptions<N>,

@@ -9,7 +9,7 @@ import { NO_ENTRIES } from "./kind-rules.ts";
 import type { ReadSet } from "./read-set.ts";
 import type { RewriteSource } from "./rewrite.ts";
 import { Row, objectAfterPut } from "./row.ts";
-import type { Expected } from "./store.ts";
+import type { WritePrecondition } from "./store.ts";
 import { UNIQUE, uniqueRefusal } from "./unique-indexes.ts";
 import type { ValidationOutcome, Validations } from "./validations.ts";
 import { type Rows, RowView } from "./view.ts";
@@ -57,7 +57,7 @@ export class RowTransaction extends RowView {
     this.put(kind, id, input);
   }
 
-  put(kind: string, id: string, input: unknown, expected?: Expected): void {
+  put(kind: string, id: string, input: unknown, expected?: WritePrecondition): void {
     const before = this.#target(kind, id, expected);
     const rules = this.#catalog.rulesOf(kind);
     const subject = `${kind} ${id}`;
@@ -77,7 +77,7 @@ export class RowTransaction extends RowView {
     });
   }
 
-  delete(kind: string, id: string, expected?: Expected): boolean {
+  delete(kind: string, id: string, expected?: WritePrecondition): boolean {
     const before = this.#target(kind, id, expected);
     this.#reads.object(kind, id);
     if (before !== undefined) this.#writes.delete(before);
@@ -98,7 +98,7 @@ export class RowTransaction extends RowView {
   #sourceOf(
     kind: string,
     before: Row | undefined,
-    expected: Expected | undefined,
+    expected: WritePrecondition | undefined,
   ): RewriteSource | undefined {
     let row = before ?? this.#reads.lastOf(kind);
     if (row !== undefined && this.#reads.isPending(row))
@@ -133,7 +133,7 @@ export class RowTransaction extends RowView {
   }
 
   /** Checks the arguments and the condition of a write. Returns the object before it. */
-  #target(kind: string, id: string, expected: Expected | undefined): Row | undefined {
+  #target(kind: string, id: string, expected: WritePrecondition | undefined): Row | undefined {
     this.#writes.assertOpen();
     this.#catalog.rulesOf(kind);
     checkText("an id", id);

@@ -4,8 +4,8 @@ import { StoreError } from "../errors.ts";
 import {
   byField,
   changedPaths,
-  hasPartAt,
-  isContainer,
+  createValueMatcher,
+  isArrayOrPlainObject,
   nameOf,
   partAt,
   partsAt,
@@ -28,7 +28,7 @@ export function* keepUnknownFields(rewrite: Rewrite): Steps<unknown> {
     (path) => !moved.has(outerArrayOf(path)) && !rules.retired.includes(nameOf(path)),
   );
   const passed = [...byField(removed)].flatMap((paths) => {
-    const isStored = hasPartAt(source.value, paths[0]);
+    const isStored = createValueMatcher(source.value, paths[0]);
     return paths.filter((path) => isStored(partAt(input, path)));
   });
   if (passed.length === 0) return output;
@@ -92,7 +92,7 @@ function* findUnknown(
 /** Whether `to` has fewer of a field, apart from those whose parent was removed as a whole. */
 function loses(from: unknown, to: unknown, path: Path): boolean {
   const parents = (value: unknown): number =>
-    partsAt(value, path.slice(0, -1)).filter(isContainer).length;
+    partsAt(value, path.slice(0, -1)).filter(isArrayOrPlainObject).length;
   return (
     partsAt(from, path).length - partsAt(to, path).length > Math.max(0, parents(from) - parents(to))
   );

@@ -10,7 +10,7 @@ import type { PendingRows } from "./pending-rows.ts";
 import type { ReleaseCheck } from "./release-check.ts";
 import { type TransactionRun, runTransaction, type TransactionFunction } from "./run.ts";
 import type { ObjectState } from "./state.ts";
-import type { Updated } from "./store.ts";
+import type { TransactionResult } from "./store.ts";
 
 /** Dependencies of {@link TransactionRunner}. */
 export interface TransactionRunnerDependencies {
@@ -39,7 +39,7 @@ export class TransactionRunner {
       throw new StoreError("misuse", `${method}() cannot be called inside a transaction: use tx`);
   }
 
-  async update<T>(write: TransactionFunction<T>, call: LogCall): Promise<Updated<T>> {
+  async update<T>(write: TransactionFunction<T>, call: LogCall): Promise<TransactionResult<T>> {
     this.assertOutside("update");
     if (this.#pending >= TRANSACTIONS_IN_FLIGHT_MAX)
       throw new StoreError("busy", `${this.#pending} transactions are in flight already`);
@@ -73,7 +73,7 @@ export class TransactionRunner {
     write: TransactionFunction<T>,
     first: TransactionRun<T>,
     call: LogCall,
-  ): Promise<Updated<T>> {
+  ): Promise<TransactionResult<T>> {
     const { state, starvationGuard } = this.#deps;
     /** Whether this member has applied all that was committed before the call. */
     let isUpToDate = false;
@@ -133,7 +133,7 @@ export class TransactionRunner {
   }
 }
 
-function settle<T>({ outcome }: TransactionRun<T>, index: number): Updated<T> {
+function settle<T>({ outcome }: TransactionRun<T>, index: number): TransactionResult<T> {
   if ("error" in outcome) throw outcome.error;
   return { result: outcome.result, index };
 }

@@ -81,7 +81,7 @@ export interface VolumeReplica {
 }
 
 /** One node's copy of a volume. A field is absent if the node cannot determine it. */
-export interface SurveyedCopy {
+export interface CopyInventoryEntry {
   readonly nodeId: string;
   readonly isEmpty?: boolean | undefined;
   /** The latest modification time, by that node's clock. */
@@ -89,8 +89,8 @@ export interface SurveyedCopy {
 }
 
 /** The result of querying the nodes for their copies of a volume. */
-export interface CopySurvey {
-  readonly copies: readonly SurveyedCopy[];
+export interface CopyInventory {
+  readonly copies: readonly CopyInventoryEntry[];
   /** The nodes that may have a copy, and have not answered. */
   readonly silentNodeIds: readonly string[];
 }
@@ -114,7 +114,7 @@ export interface Volume extends ObjectWithoutSpec {
   /** The target node of a move that a swarm recovery interrupted. That node may have newer data. */
   readonly newerNodeId?: string | undefined;
   /** The copies found on the nodes. Set only after a recovery, while no task may start with the data. */
-  readonly survey?: CopySurvey | undefined;
+  readonly survey?: CopyInventory | undefined;
   /** The stack that created it. Empty: a service outside of stacks did. Absent: unknown, as for an external volume. */
   readonly owner?: string | undefined;
   /** Absent for a volume that a spec names. */
@@ -172,9 +172,9 @@ export const volumeSchema: Schema<Volume> = record<Volume>({
   partialImportId: optional(objectId),
   newerNodeId: optional(objectId, { since: VOLUME_GROUPS_SINCE }),
   survey: optional(
-    record<CopySurvey>({
+    record<CopyInventory>({
       copies: list(
-        record<SurveyedCopy>({
+        record<CopyInventoryEntry>({
           nodeId: objectId,
           isEmpty: optional(flag),
           changedAtMs: optional(number()),

@@ -40,12 +40,12 @@ export class AnnotationIndex {
   #count({ serviceId, service }: Task, change: 1 | -1): void {
     let counts = this.#tasks.get(serviceId);
     if (counts === undefined) this.#tasks.set(serviceId, (counts = new Map<Annotations, number>()));
-    if (!isFirstOrLast(counts, service, change)) return;
+    if (!adjustRefCount(counts, service, change)) return;
     if (counts.size === 0) this.#tasks.delete(serviceId);
     const labels = Object.entries(service.labels).map(([name, value]) => `label/${name}=${value}`);
     for (const text of [`name/${service.name}`, ...labels]) {
       const key = `${text}\n${serviceId}`;
-      if (!isFirstOrLast(this.#uses, key, change)) continue;
+      if (!adjustRefCount(this.#uses, key, change)) continue;
       if (change === 1) this.#keys.add(key);
       else this.#keys.delete(key);
     }
@@ -53,7 +53,7 @@ export class AnnotationIndex {
 }
 
 /** Changes a count. Returns whether it was 0 or has become 0. */
-function isFirstOrLast<K>(counts: Map<K, number>, key: K, change: 1 | -1): boolean {
+function adjustRefCount<K>(counts: Map<K, number>, key: K, change: 1 | -1): boolean {
   const before = counts.get(key) ?? 0;
   const count = before + change;
   // Invariant: every task that is removed was counted when it was added.

@@ -81,7 +81,7 @@ async function remove(name: string, addresses: readonly string[], io: CliIo): Pr
   if (unknown !== undefined) throw new InvalidArgumentError(`${name} has no machine ${unknown}.`);
   const machines = urls.length === 0 ? [] : known.filter((url) => !urls.includes(url));
   const { current: before } = contexts.readContexts(io.env);
-  await contexts.changeMachines(name, () => machines, io.env);
+  await contexts.updateContextMachines(name, () => machines, io.env);
   if (machines.length === 0) await contexts.deleteCredentials(name, io.env);
   io.out(`Removed ${machines.length === 0 ? `the context ${name}` : urls.join(", ")}.\n`);
   if (before === name && machines.length === 0) io.out(describeUse(contexts.LOCAL, io));

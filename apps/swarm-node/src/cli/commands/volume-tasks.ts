@@ -9,7 +9,7 @@ import { removeStack } from "./stack-removal.ts";
 
 const RETRY_MS = 500;
 /** How long to wait for tasks to stop: longer than the usual grace periods of databases. */
-const WAIT_MS_MAX = 300_000;
+const TASK_STOP_TIMEOUT_MS = 300_000;
 
 /** Deletes a volume, or its old copy on a node. Waits for tasks that are still stopping. */
 export async function removeVolume(
@@ -18,7 +18,7 @@ export async function removeVolume(
   io: CliIo,
 ): Promise<void> {
   const { signal } = io;
-  const endMs = Date.now() + WAIT_MS_MAX;
+  const endMs = Date.now() + TASK_STOP_TIMEOUT_MS;
   for (let isFirst = true; ; isFirst = false) {
     try {
       await client.volumes.remove(name, { node, signal });
@@ -78,7 +78,7 @@ const STEADY_MS = 1_500;
 /** How long a problem is tolerated. A task may fail once while it waits for another. */
 const PROBLEM_MS = 20_000;
 /** How long to wait for tasks to run, including the image pull and the health check. */
-const WAIT_MS = 600_000;
+const TASK_START_TIMEOUT_MS = 600_000;
 
 /** Resolves when the tasks of these volumes run. Rejects with the reason if they do not. */
 export async function waitForVolumeTasks(
@@ -89,7 +89,11 @@ export async function waitForVolumeTasks(
 ): Promise<void> {
   let [steadyMs, problemMs, shown] = [0, 0, ""];
   let waiting: readonly WaitingTaskJson[] = [];
-  for (let waitedMs = 0; waitedMs < WAIT_MS && problemMs < PROBLEM_MS; waitedMs += POLL_MS) {
+  for (
+    let waitedMs = 0;
+    waitedMs < TASK_START_TIMEOUT_MS && problemMs < PROBLEM_MS;
+    waitedMs += POLL_MS
+  ) {
     // Tolerate failed requests for a while: the tasks start even during a leader election.
     const all = await volumes.list({ signal: io.signal }).catch((error: unknown) => {
       if ((problemMs += POLL_MS) >= PROBLEM_MS) throw error;

@@ -7,7 +7,7 @@ import {
   DEFAULT_PORT,
   type ManagerProbe,
   probeManager,
-  readTypedAddress,
+  parseAddressOption,
   runProgram,
   systemNetwork,
 } from "@waggle/node/maintenance";
@@ -40,7 +40,7 @@ export interface MachineOptions {
  */
 export async function checkMachine(options: MachineOptions): Promise<readonly Finding[]> {
   const given = options.managers.map((text) => {
-    const { host, port = DEFAULT_PORT } = readTypedAddress(text, "--manager");
+    const { host, port = DEFAULT_PORT } = parseAddressOption(text, "--manager");
     return formatAddress({ host, port });
   });
   const subject = await readLocalNodeFacts(options.dataDirectory, options.socketPath);

@@ -3,7 +3,7 @@ import { join, posix } from "node:path";
 import type { MountJson, ServiceSpecJson } from "@waggle/client";
 import type { Project } from "../../model/project.ts";
 import { escapeTemplate } from "../text.ts";
-import type { Deployed } from "../translation.ts";
+import type { DeployedResources } from "../translation.ts";
 import {
   nameOfFileVolume,
   nameOfPath,
@@ -18,9 +18,9 @@ export const FOLDERS_LABEL = "waggle.folders";
 /** Looks up how the deployed stack mounts the project's paths. */
 export class MountHistory {
   readonly #project: Project;
-  readonly #deployed: Deployed;
+  readonly #deployed: DeployedResources;
 
-  constructor(project: Project, deployed: Deployed = { services: [], volumes: [] }) {
+  constructor(project: Project, deployed: DeployedResources = { services: [], volumes: [] }) {
     this.#project = project;
     this.#deployed = deployed;
   }

@@ -3,7 +3,7 @@ import { copyOf } from "../bytes.ts";
 import { ValueScanner } from "../msgpack/value-scanner.ts";
 
 /** A parser for data that arrives in pieces. It yields when it needs more bytes. */
-export type Incremental<Result> = Generator<undefined, Result, undefined>;
+export type IncrementalParser<Result> = Generator<undefined, Result, undefined>;
 
 /** Received bytes that are not read yet: `bytes` from `start` to `end`. */
 export class ByteQueue {
@@ -39,7 +39,7 @@ export class ByteQueue {
   }
 
   /** Consumes the next msgpack value and returns its start offset. The value ends at the queue's new `start`. Both offsets are valid until the next chunk. */
-  *value(): Incremental<number> {
+  *value(): IncrementalParser<number> {
     const scanner = new ValueScanner();
     let end = scanner.endOf(this.bytes, this.start, this.end);
     while (end < 0) {
@@ -52,7 +52,7 @@ export class ByteQueue {
   }
 
   /** Returns a copy of the next bytes. @throws CodecError `too-large`, before the bytes arrive */
-  *raw(length: number, bytesMax: number): Incremental<Uint8Array> {
+  *raw(length: number, bytesMax: number): IncrementalParser<Uint8Array> {
     if (length > bytesMax)
       throw new CodecError(
         "too-large",

@@ -5,7 +5,7 @@ import type { Packer } from "../msgpack/packer.ts";
 import { shapeOf } from "../msgpack/shape.ts";
 import { StructReader } from "../msgpack/struct-reader.ts";
 import type { ErrorMessage } from "../wire-messages.ts";
-import type { ByteQueue, Incremental } from "./byte-queue.ts";
+import type { ByteQueue, IncrementalParser } from "./byte-queue.ts";
 
 const shape = shapeOf("Error");
 
@@ -18,7 +18,7 @@ export function writeError(packer: Packer, { message }: ErrorMessage): void {
 }
 
 /** Reads an error message after its type byte. @throws CodecError */
-export function* readError(queue: ByteQueue): Incremental<ErrorMessage> {
+export function* readError(queue: ByteQueue): IncrementalParser<ErrorMessage> {
   const start = yield* queue.value();
   const reader = new StructReader(shape, queue.bytes, start, queue.start);
   let message = "";

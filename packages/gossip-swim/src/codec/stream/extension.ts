@@ -1,7 +1,7 @@
 import { messageTypes } from "../message-types.ts";
 import type { Packer } from "../msgpack/packer.ts";
 import type { ExtensionMessage } from "../wire-messages.ts";
-import type { ByteQueue, Incremental } from "./byte-queue.ts";
+import type { ByteQueue, IncrementalParser } from "./byte-queue.ts";
 
 /*
  * A message of this package, with a type byte that memberlist does not use:
@@ -22,7 +22,10 @@ export function writeExtension(packer: Packer, { kind, body }: ExtensionMessage)
 }
 
 /** Reads an extension message after its type byte. @throws CodecError `too-large` if the body exceeds `bytesMax` */
-export function* readExtension(queue: ByteQueue, bytesMax: number): Incremental<ExtensionMessage> {
+export function* readExtension(
+  queue: ByteQueue,
+  bytesMax: number,
+): IncrementalParser<ExtensionMessage> {
   const head = yield* queue.raw(headBytes, headBytes);
   const length = new DataView(head.buffer).getUint32(1);
   return { type: "extension", kind: head[0] ?? 0, body: yield* queue.raw(length, bytesMax) };

@@ -7,7 +7,7 @@ import { shapeOf } from "../msgpack/shape.ts";
 import { StructReader } from "../msgpack/struct-reader.ts";
 import { ValueScanner } from "../msgpack/value-scanner.ts";
 import type { PushPullMessage, StateEntry } from "../wire-messages.ts";
-import type { ByteQueue, Incremental } from "./byte-queue.ts";
+import type { ByteQueue, IncrementalParser } from "./byte-queue.ts";
 
 const header = shapeOf("Nodes", "UserStateLen", "Join");
 const u32Max = 0xffff_ffff;
@@ -39,7 +39,7 @@ export interface DropCounter {
 export function* readPushPull(
   queue: ByteQueue,
   dropped: DropCounter,
-): Incremental<PushPullMessage> {
+): IncrementalParser<PushPullMessage> {
   const start = yield* queue.value();
   const { isJoin, nodes, userStateLength } = readHeader(queue.bytes, start, queue.start);
   const entries: StateEntry[] = [];

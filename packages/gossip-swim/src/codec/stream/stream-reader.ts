@@ -4,7 +4,7 @@ import { messageTypes } from "../message-types.ts";
 import { readAck } from "../message/ack.ts";
 import { readPing } from "../message/ping.ts";
 import type { StreamMessage } from "../wire-messages.ts";
-import { ByteQueue, type Incremental } from "./byte-queue.ts";
+import { ByteQueue, type IncrementalParser } from "./byte-queue.ts";
 import { readError } from "./error.ts";
 import { readExtension } from "./extension.ts";
 import { type DropCounter, readPushPull } from "./push-pull.ts";
@@ -15,7 +15,7 @@ export class StreamReader {
   readonly #bytesMax: number;
   readonly #queue = new ByteQueue();
   readonly #dropped = { entries: 0 };
-  readonly #reading: Incremental<StreamMessage>;
+  readonly #reading: IncrementalParser<StreamMessage>;
   #bytes = 0;
   #isOver = false;
 
@@ -53,7 +53,7 @@ function* readMessage(
   queue: ByteQueue,
   bytesMax: number,
   dropped: DropCounter,
-): Incremental<StreamMessage> {
+): IncrementalParser<StreamMessage> {
   const type = yield* readType(queue);
   if (type !== messageTypes.compress) return yield* readPlain(type, queue, bytesMax, dropped);
   const start = yield* queue.value();
@@ -65,7 +65,7 @@ function* readMessage(
   return value;
 }
 
-function* readType(queue: ByteQueue): Incremental<number> {
+function* readType(queue: ByteQueue): IncrementalParser<number> {
   while (queue.length === 0) yield;
   return queue.bytes[queue.start++] ?? 0;
 }
@@ -75,7 +75,7 @@ function* readPlain(
   queue: ByteQueue,
   bytesMax: number,
   dropped: DropCounter,
-): Incremental<StreamMessage> {
+): IncrementalParser<StreamMessage> {
   switch (type) {
     case messageTypes.pushPull:
       return yield* readPushPull(queue, dropped);

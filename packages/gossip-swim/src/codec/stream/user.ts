@@ -5,7 +5,7 @@ import type { Packer } from "../msgpack/packer.ts";
 import { shapeOf } from "../msgpack/shape.ts";
 import { StructReader } from "../msgpack/struct-reader.ts";
 import type { UserMessage } from "../wire-messages.ts";
-import type { ByteQueue, Incremental } from "./byte-queue.ts";
+import type { ByteQueue, IncrementalParser } from "./byte-queue.ts";
 
 const header = shapeOf("UserMsgLen");
 
@@ -19,7 +19,7 @@ export function writeUser(packer: Packer, { payload }: UserMessage): void {
 }
 
 /** Reads an application message after its type byte. @throws CodecError */
-export function* readUser(queue: ByteQueue): Incremental<UserMessage> {
+export function* readUser(queue: ByteQueue): IncrementalParser<UserMessage> {
   const start = yield* queue.value();
   const reader = new StructReader(header, queue.bytes, start, queue.start);
   let length = 0;

@@ -16,7 +16,7 @@ import { sendToDistributor } from "../dissemination/batches.ts";
 import { sendPacket, sendWithoutGossip } from "../dissemination/packets.ts";
 import { isAtSameAddress, isMetaDigest, isSameMeta, toAddress, toMember } from "./announcement.ts";
 import { judgeAccusation } from "./precedence.ts";
-import type { SuspicionStory } from "./suspicion-history.ts";
+import type { SuspicionRecord } from "./suspicion-history.ts";
 
 /** Callbacks to other parts of the core. */
 export interface MembershipHooks {
@@ -29,7 +29,7 @@ export interface MembershipHooks {
 /** Applies messages about other members. Member state changes only here. */
 export class Membership {
   /** The history of each member's most recent suspicion, by name. */
-  readonly #histories = new BoundedMap<string, SuspicionStory>(suspicionHistoriesMax);
+  readonly #histories = new BoundedMap<string, SuspicionRecord>(suspicionHistoriesMax);
   readonly #ctx: Context;
   readonly #suspicions: Suspicions;
   readonly #self: LocalMember;
@@ -47,7 +47,7 @@ export class Membership {
     return roster.snapshotOf(slot, largeMeta.metaOf(slot, roster.announcementOf(slot)));
   }
 
-  historyOf(name: string): SuspicionStory | undefined {
+  historyOf(name: string): SuspicionRecord | undefined {
     const slot = this.#ctx.roster.find(name);
     const open = slot === undefined ? undefined : this.#suspicions.about(slot);
     if (open === undefined) return this.#histories.get(name);
@@ -288,7 +288,7 @@ export class Membership {
   }
 
   /** Ends a suspicion and returns its duration, or undefined if the member was not suspected. */
-  #endSuspicion(slot: Slot, outcome: SuspicionStory["outcome"]): number | undefined {
+  #endSuspicion(slot: Slot, outcome: SuspicionRecord["outcome"]): number | undefined {
     const suspicion = this.#suspicions.stop(slot);
     const { roster, nowMs } = this.#ctx;
     if (suspicion === undefined) return undefined;

@@ -1,5 +1,5 @@
 /** The history of a suspicion. @sealed */
-export interface SuspicionStory {
+export interface SuspicionRecord {
   /** Names of the members that suspected it, the first accuser first. Unknown ones are left out. */
   readonly accusers: readonly string[];
   /** Time of the clock that drives the core; with the driver's default clock: `performance.now()`. */

@@ -75,14 +75,14 @@ export interface Relay {
 }
 
 /** A response to a query, or an ack. */
-export interface Answer {
+export interface QueryResponseMessage {
   readonly from: string;
   readonly isAck: boolean;
   readonly payload: Uint8Array;
 }
 
 /** A query response or ack as sent to the query's originator. */
-export interface Response extends Answer {
+export interface Response extends QueryResponseMessage {
   readonly type: "response";
   /** Id and time of the query. */
   readonly id: number;
@@ -126,7 +126,10 @@ export function encodeQuery(query: Query, timeoutMs: number): Uint8Array {
 }
 
 /** Encodes an ack or response to a query. */
-export function encodeResponse({ id, time }: Query, { from, isAck, payload }: Answer): Uint8Array {
+export function encodeResponse(
+  { id, time }: Query,
+  { from, isAck, payload }: QueryResponseMessage,
+): Uint8Array {
   const Flags = isAck ? flags.ack : 0;
   const fields = { Flags, From: from, ID: id, LTime: time, Payload: payload };
   return encodeSerf(serfTypes.response, fields);

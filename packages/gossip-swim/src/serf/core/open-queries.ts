@@ -5,7 +5,7 @@ import { SwimError } from "../../errors.ts";
 import { openQueriesMax, queryTimeoutMsMax } from "./limits.ts";
 
 /** A response to a query: an ack, or a response of the application. @sealed */
-export type SerfAnswer =
+export type SerfQueryResponse =
   | { readonly type: "ack"; readonly from: string }
   | { readonly type: "response"; readonly from: string; readonly payload: Uint8Array };
 
@@ -35,7 +35,7 @@ function invalid(message: string): SwimError {
 
 interface OpenQuery {
   readonly time: number;
-  readonly onAnswer: (answer: SerfAnswer) => void;
+  readonly onAnswer: (answer: SerfQueryResponse) => void;
   /** Senders of acks and of responses, because each may arrive several times. */
   readonly acked: Set<string>;
   readonly answered: Set<string>;
@@ -46,7 +46,7 @@ export class OpenQueries {
   readonly #byId = new BoundedMap<number, OpenQuery>(openQueriesMax);
 
   /** Starts to report the responses to a query. */
-  open({ id, time }: Query, onAnswer: (answer: SerfAnswer) => void): void {
+  open({ id, time }: Query, onAnswer: (answer: SerfQueryResponse) => void): void {
     this.#byId.set(id, { time, onAnswer, acked: new Set(), answered: new Set() });
   }
 

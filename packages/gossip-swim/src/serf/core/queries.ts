@@ -2,7 +2,7 @@ import type { Member } from "../../member.ts";
 import type { RandomSource } from "../../options.ts";
 import { answerKeyQuery, type KeyPort } from "./key-queries.ts";
 import type { TaggedMember } from "./member.ts";
-import type { Answer, Destination, Query, Relay, Response } from "./messages.ts";
+import type { QueryResponseMessage, Destination, Query, Relay, Response } from "./messages.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { decodeText } from "../../codec/text.ts";
 import { ipBytes, isSameIp } from "../../ip.ts";
@@ -92,7 +92,7 @@ export class QueryResponder {
     });
   }
 
-  #respond(query: Query, answer: Answer): void {
+  #respond(query: Query, answer: QueryResponseMessage): void {
     const sender = this.#find(query.from);
     if (sender === undefined) return;
     if (sender.name === this.#deps.name) {

@@ -4,7 +4,7 @@ import type { BroadcastOptions } from "../../swim.ts";
 import type { SerfEvent, TaggedMember } from "./member.ts";
 import type { Destination, Intent, Query, UserEvent } from "./messages.ts";
 import { QueryResponder, type QueryDependencies } from "./queries.ts";
-import { checkQuery, OpenQueries, type OwnQuery, type SerfAnswer } from "./open-queries.ts";
+import { checkQuery, OpenQueries, type OwnQuery, type SerfQueryResponse } from "./open-queries.ts";
 import { noBytes } from "../../codec/bytes.ts";
 import { SwimError } from "../../errors.ts";
 import { isSameBytes } from "../../internal/bytes.ts";
@@ -189,7 +189,7 @@ export class Serf {
    * so that this node answers too.
    * @throws SwimError `invalid-argument` if it is too large for gossip
    */
-  startQuery(asked: OwnQuery, onAnswer: (answer: SerfAnswer) => void): Query {
+  startQuery(asked: OwnQuery, onAnswer: (answer: SerfQueryResponse) => void): Query {
     checkQuery(asked);
     const { name, payload, wantsAck, relays } = asked;
     const query: Query = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { OwnQuery, SerfAnswer } from "../../../src/serf/core/open-queries.ts";
+import type { OwnQuery, SerfQueryResponse } from "../../../src/serf/core/open-queries.ts";
 import { openQueriesMax } from "../../../src/serf/core/limits.ts";
 import { encodeResponse } from "../../../src/serf/core/messages.ts";
 import { ascii } from "../../codec/captures.ts";
@@ -19,7 +19,7 @@ function ask(changes: Partial<OwnQuery> = {}) {
   return { serf, query, answers, nodes };
 }
 
-function textOf(answer: SerfAnswer): string {
+function textOf(answer: SerfQueryResponse): string {
   if (answer.type === "ack") return `${answer.from} ack`;
   return `${answer.from} ${Buffer.from(answer.payload).toString()}`;
 }

@@ -119,16 +119,16 @@ export class ArtifactReplicator {
   /** Reports a full disk or a failed copy. Resolves to the time of the next check of a full disk. */
   async #report(): Promise<number | undefined> {
     const { files, conditions, clock } = this.#options;
-    const { room } = files;
-    this.availableBytes = await room.available();
+    const { room: spaceGuard } = files;
+    this.availableBytes = await spaceGuard.available();
     const errors = this.#queue.failures.map(({ error }) => error);
     const failure = errors.find((error) => error instanceof CopyError);
     const isFull =
-      room.refusals > 0 &&
+      spaceGuard.refusals > 0 &&
       (this.availableBytes < 0 || failure?.cause instanceof InsufficientSpaceError);
     const copying =
       failure && `It cannot copy an image or bundle, and tries again: ${failure.message}`;
-    const message = isFull ? room.problem : copying;
+    const message = isFull ? spaceGuard.problem : copying;
     conditions.set("store", message === undefined ? [] : [{ kind: "store", message }]);
     return isFull ? clock.awake() + STORE_RETRY_MS : undefined;
   }

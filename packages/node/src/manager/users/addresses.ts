@@ -4,7 +4,7 @@ import { type Address, parseAddress } from "@waggle/transport";
 import { type Host, isUnspecified, LOOPBACK, outsideAddresses } from "../../base/addresses.ts";
 import type { Identity } from "../../base/identity/identity.ts";
 import type { UserSettings } from "../../base/settings.ts";
-import { resolveListenAddress } from "../../peer/network/typed-address.ts";
+import { resolveListenAddress } from "../../peer/network/address-option.ts";
 
 /** What decides the addresses of a manager's ports for users. */
 export interface UserPortContext {

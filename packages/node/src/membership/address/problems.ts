@@ -3,7 +3,7 @@ import { formatAddress, parseAddress } from "@waggle/transport";
 import type { Host } from "../../base/addresses.ts";
 import { addressesLike, type AddressRecord } from "../../peer/network/address-record.ts";
 import type { MemberAddresses } from "../../peer/network/member-addresses.ts";
-import { DEFAULT_PORT } from "../../peer/network/typed-address.ts";
+import { DEFAULT_PORT } from "../../peer/network/address-option.ts";
 import { NAMED_ADDRESSES_MAX } from "../limits.ts";
 
 /** Describes a lost address. `undefined` if the machine has no other address either, and so is merely offline. */

@@ -6,7 +6,7 @@ import {
   addressesOn,
   type AddressRecord,
 } from "../../peer/network/address-record.ts";
-import { readTypedAddress } from "../../peer/network/typed-address.ts";
+import { parseAddressOption } from "../../peer/network/address-option.ts";
 
 /** The address that has replaced a lost one, if the node may adopt it automatically. */
 export function replacementAddressOf(
@@ -15,7 +15,7 @@ export function replacementAddressOf(
   host: Host,
 ): string | undefined {
   const isExplicit = [started.listenAddress, started.advertiseAddress].some(
-    (text = "") => text !== "" && readTypedAddress(text, "--advertise-addr").host === lost,
+    (text = "") => text !== "" && parseAddressOption(text, "--advertise-addr").host === lost,
   );
   const current = addressesOn(interfaceName, addressesLike(lost, host));
   const [added, ...more] = current.filter((address) => !others.includes(address));

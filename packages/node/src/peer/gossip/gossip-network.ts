@@ -6,7 +6,7 @@ import {
   profileConfig,
 } from "@waggle/gossip-swim";
 import { createSwimDriver, type SwimDriver } from "@waggle/gossip-swim/driver";
-import type { GossipPort, Silence, Suspicion } from "@waggle/swarm-manager";
+import type { GossipPort, GossipSilence, Suspicion } from "@waggle/swarm-manager";
 import { onAbort, sleep } from "@waggle/swarm-state/internal";
 import type { Address } from "@waggle/transport";
 import { codeOf, messageOf } from "../../base/errors.ts";
@@ -19,7 +19,7 @@ import { firstAddress, followName } from "./advertised-address.ts";
 import { LoadExchange } from "./load-exchange.ts";
 import { recordSuspicions } from "./suspicion-log.ts";
 
-/** The thresholds for a silence and a long silence; see `Silence`. */
+/** The thresholds for a silence and a long silence; see `GossipSilence`. */
 const SILENCE_MS = 2_000;
 const LONG_SILENCE_MS = 10_000;
 
@@ -35,7 +35,7 @@ function packetIntervalFactor(driver: SwimDriver): number {
 }
 
 /** Passes the packets of gossip to the driver, and notes their times. Returns `GossipPort.silence`. */
-function receivePackets(network: NodeNetwork, driver: SwimDriver): () => Silence {
+function receivePackets(network: NodeNetwork, driver: SwimDriver): () => GossipSilence {
   // This clock includes the time while the machine is suspended.
   const now = network.clock.monotonic;
   let heardAtMs = now();

@@ -15,7 +15,7 @@ import {
   invalidAddress,
   resolveListenAddress,
   resolveTypedAddress,
-} from "./typed-address.ts";
+} from "./address-option.ts";
 
 /** An address for documentation (RFC 5737). The route to it is the default route. Nothing is sent there. */
 const DEFAULT_ROUTE_PROBE = "192.0.2.1";

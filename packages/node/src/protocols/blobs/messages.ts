@@ -42,7 +42,7 @@ export const answerSchema = z.discriminatedUnion("type", [
 ]);
 
 export type BlobRequest = z.output<typeof requestSchema>;
-export type BlobAnswer = z.output<typeof answerSchema>;
+export type BlobResponse = z.output<typeof answerSchema>;
 export type WantedBlob = Pick<Extract<BlobRequest, { type: "verify" }>, "digest" | "artifact">;
 
 /** The size of a blob, and its bytes from the offset that was asked for. They are not checked yet. */
@@ -59,6 +59,6 @@ export interface BlobReplica {
   verify(blob: WantedBlob, signal: AbortSignal): Promise<void>;
 }
 
-export function encode(message: BlobRequest | BlobAnswer): Uint8Array {
+export function encode(message: BlobRequest | BlobResponse): Uint8Array {
   return Buffer.from(JSON.stringify(message));
 }

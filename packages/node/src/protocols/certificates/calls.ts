@@ -10,7 +10,7 @@ import { clientOf } from "../../peer/rpc/client.ts";
 
 const request = z.string().max(REQUEST_LENGTH_MAX);
 const answer = grantSchema.extend({ managers: knownManagersSchema });
-export type AuthorityAnswer = z.output<typeof answer>;
+export type AuthorityResponse = z.output<typeof answer>;
 
 /** The calls of `renew/1`, one per connection. `CertificateService` of swarm-manager describes them. */
 export const RENEW_CALLS = {

@@ -1,4 +1,4 @@
-import type { Applicant, Grant, Manager } from "@waggle/swarm-manager";
+import type { CertificateRequester, Grant, Manager } from "@waggle/swarm-manager";
 import { createServer } from "@waggle/swarm-state/calls";
 import type { Connection } from "@waggle/transport";
 import type { Clock } from "../../base/clock.ts";
@@ -6,7 +6,7 @@ import { NodeError } from "../../base/errors.ts";
 import { JOIN_TIMEOUT_MS } from "../limits.ts";
 import type { Peer } from "../../peer/network/peer.ts";
 import { serveRpcFor } from "../../peer/rpc/server.ts";
-import { type AuthorityAnswer, type AuthorityClient, RENEW_CALLS } from "./calls.ts";
+import { type AuthorityResponse, type AuthorityClient, RENEW_CALLS } from "./calls.ts";
 
 type Authority = Pick<Manager, "certificates" | "managers">;
 
@@ -32,7 +32,7 @@ export function serveRenewal(
 /** Handles the calls of one caller. They throw ControlError, as `CertificateService` does. */
 export function authorityFor(manager: Authority, caller: Caller): AuthorityClient {
   const { certificates } = manager;
-  const answer = (grant: Grant): AuthorityAnswer => ({
+  const answer = (grant: Grant): AuthorityResponse => ({
     ...grant,
     managers: [...manager.managers()],
   });
@@ -42,7 +42,7 @@ export function authorityFor(manager: Authority, caller: Caller): AuthorityClien
   };
   return {
     issue: async ({ nodeId, request }) => {
-      const applicant: Applicant =
+      const applicant: CertificateRequester =
         typeof caller === "string" ? { type: caller, nodeId } : { ...caller, type: "member" };
       return answer(await certificates.issue(applicant, request));
     },

@@ -3,7 +3,7 @@ import type { Network } from "@waggle/swarm-state";
 import { conditionsOf } from "@waggle/swarm-state/internal";
 import type { Finding } from "../../base/finding.ts";
 import type { CheckedNode } from "./checked-node.ts";
-import { missingPartOfEarlierNode } from "./earlier-releases.ts";
+import { inferLegacyMissingPart } from "./earlier-releases.ts";
 import { onNode, dnsFix, forwardingFix, prerequisiteFix } from "./fixes.ts";
 
 type Problem = Omit<Finding, "subject">;
@@ -23,7 +23,7 @@ export async function checkNode(
   const { noOverlay } = node.facts;
   const subject = node.name;
   if (noOverlay !== undefined) {
-    const { reason, isExpected, missing = missingPartOfEarlierNode(reason) } = noOverlay;
+    const { reason, isExpected, missing = inferLegacyMissingPart(reason) } = noOverlay;
     const message = `has no overlay networks, so tasks use the relay. ${withoutFinalPeriod(reason)}`;
     const level = isExpected ? "warning" : "fault";
     return [
@@ -45,7 +45,7 @@ function* checkSoftware(node: CheckedNode, needsWireGuard: boolean): Generator<P
   const { noEncryption, hasConntrack, portProblems } = node.facts;
   if (noEncryption !== undefined && needsWireGuard) {
     const message = `cannot join encrypted networks. ${withoutFinalPeriod(noEncryption)}`;
-    const missing = node.facts.missingForEncryption ?? missingPartOfEarlierNode(noEncryption);
+    const missing = node.facts.missingForEncryption ?? inferLegacyMissingPart(noEncryption);
     yield { level: "fault", check: "wireguard", message, ...fixOf(prerequisiteFix(node, missing)) };
   }
   if (!hasConntrack) {

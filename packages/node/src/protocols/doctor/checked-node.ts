@@ -9,14 +9,14 @@ import type { NodeNetwork } from "../../peer/network/node-network.ts";
 import { PROTOCOLS } from "../../peer/network/protocols.ts";
 import type { Finding } from "../../base/finding.ts";
 import { type FixTarget, portFix } from "./fixes.ts";
-import { DOCTOR_CALLS, type Facts } from "./messages.ts";
+import { DOCTOR_CALLS, type DoctorFacts } from "./messages.ts";
 import { tryConnect } from "./try-connect.ts";
 
 /** A node that takes part in a check, as the manager sees it. */
 export interface CheckedNode extends FixTarget {
   readonly node: Node;
   readonly address: Address;
-  readonly facts: Facts;
+  readonly facts: DoctorFacts;
   /** Some of its overlay networks, each with the node's address in it. */
   readonly networks: readonly { readonly network: Network; readonly address: string }[];
   readonly calls: Client<typeof DOCTOR_CALLS>;

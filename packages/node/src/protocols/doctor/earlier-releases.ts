@@ -2,7 +2,7 @@
 import type { MissingPart } from "@waggle/host-network";
 
 /** Infers the missing prerequisite of a node of an earlier release, which reports it only as an error message. */
-export function missingPartOfEarlierNode(message: string): MissingPart | undefined {
+export function inferLegacyMissingPart(message: string): MissingPart | undefined {
   const [, debianPackage] = /: install ([a-z\d-]+)\.$/.exec(message) ?? [];
   if (debianPackage !== undefined) return { kind: "package", name: debianPackage };
   const [, kernelModule] = /its module (\w+)/.exec(message) ?? [];

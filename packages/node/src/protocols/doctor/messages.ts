@@ -49,7 +49,7 @@ const factsSchema = z.object({
   /** Absent if the node may not read the rules. */
   firewall: firewallSchema.optional(),
 });
-export type Facts = z.output<typeof factsSchema>;
+export type DoctorFacts = z.output<typeof factsSchema>;
 
 const datagramSchema = address.extend({
   /** Size of the IP packet. */

@@ -11,7 +11,7 @@ import type { NodeNetworks } from "../../task-networks/overlay/node-networks.ts"
 import { DOCTOR_CHAINS_MAX, DOCTOR_PROBES_MAX } from "../limits.ts";
 import { expectDatagrams, sendDatagrams } from "./datagram-probes.ts";
 import { probeAsMember } from "./member-probe.ts";
-import { chainSchema, DOCTOR_CALLS, type Facts, type Firewall } from "./messages.ts";
+import { chainSchema, DOCTOR_CALLS, type DoctorFacts, type Firewall } from "./messages.ts";
 import type { PacketCounters } from "./packet-counters.ts";
 import { runProgram } from "./run-program.ts";
 import { tryConnect } from "./try-connect.ts";
@@ -87,10 +87,10 @@ export async function serveProbes(connection: Connection, node: ProbedNode): Pro
 async function describe(
   { host, platform, containerNetworks }: ProbedNode,
   { networks }: RequestOf<typeof DOCTOR_CALLS.describe>,
-): Promise<Facts> {
+): Promise<DoctorFacts> {
   const { noOverlay, noEncryption, missingForEncryption, portProblems } =
     containerNetworks.diagnose();
-  const mtus: Facts["mtus"] = {};
+  const mtus: DoctorFacts["mtus"] = {};
   for (const network of networks) {
     const [found] = await containerNetworks.networksAt([network]).catch(() => []);
     if (found !== undefined) mtus[network.networkId] = found.mtu;

@@ -3,7 +3,7 @@ import type { Manager } from "@waggle/swarm-manager";
 import { type Address, formatAddress, parseAddress } from "@waggle/transport";
 import { isLoopback } from "../../base/addresses.ts";
 import { messageOf, NodeError } from "../../base/errors.ts";
-import { DEFAULT_PORT } from "../../peer/network/typed-address.ts";
+import { DEFAULT_PORT } from "../../peer/network/address-option.ts";
 
 const LISTEN_ELSEWHERE =
   "Start the node with `swarm-node run --listen-addr HOST:PORT` and an address that other machines reach, TCP and UDP;" +

@@ -3,7 +3,7 @@ import { withResolvers } from "@waggle/swarm-state/internal";
 import type { Connection } from "@waggle/transport";
 import { type Clock, yieldToEventLoop } from "../../base/clock.ts";
 import { LOG_BATCH_BYTES, LOG_SINGLE_LINE_BYTES_MAX } from "../limits.ts";
-import { encodeLogLine, encodeLogLines, listedLineBytes } from "./messages.ts";
+import { encodeLogLine, encodeLogLines, batchedLineBytes } from "./messages.ts";
 
 /** Sends the lines of a log stream. */
 export interface LineSender {
@@ -36,7 +36,7 @@ export class BatchSender implements LineSender {
 
   send(line: LogLine): Promise<void> | undefined {
     this.#lines.push(line);
-    this.#bytes += listedLineBytes(line);
+    this.#bytes += batchedLineBytes(line);
     if (this.#sending === undefined) {
       this.#sending = this.#sendAll();
       // Avoids an unhandled rejection. Callers that await the promise still get the error.

@@ -75,13 +75,13 @@ export function encodeLogLine(line: LogLine): Uint8Array {
 }
 
 /** The most bytes that a line takes in a frame with many lines. It includes the entry that ends its attributes. */
-export function listedLineBytes({ text, attributes }: LogLine): number {
+export function batchedLineBytes({ text, attributes }: LogLine): number {
   const more = attributes === undefined ? 0 : 2 * LISTED_LINE_HEADER_BYTES + attributes.length;
   return LISTED_LINE_HEADER_BYTES + text.length + more;
 }
 
 export function encodeLogLines(lines: readonly LogLine[]): Uint8Array {
-  const frame = Buffer.allocUnsafe(lines.reduce((sum, line) => sum + listedLineBytes(line), 1));
+  const frame = Buffer.allocUnsafe(lines.reduce((sum, line) => sum + batchedLineBytes(line), 1));
   frame[0] = KIND_LINES;
   let at = 1;
   let attributes: string | undefined;

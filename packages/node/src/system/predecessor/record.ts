@@ -14,7 +14,7 @@ const tenantSchema = z.object({
 const recordSchema = z.object({ directory: z.string(), tenants: z.array(tenantSchema) });
 
 /** A node that has used the data directory, and may have left something on this machine. */
-export type Tenant = z.output<typeof tenantSchema>;
+export type DataDirectoryOwner = z.output<typeof tenantSchema>;
 
 /** The record's path. It is beside the data directory, so that it survives the directory's removal and a reboot. It contains no secret. */
 function pathOf(dataDirectory: string): string {
@@ -23,7 +23,7 @@ function pathOf(dataDirectory: string): string {
 }
 
 /** Reads the nodes that have used the directory. Ignores a record that is damaged, belongs to another user, or was copied from another path. */
-export async function readTenants(dataDirectory: string): Promise<readonly Tenant[]> {
+export async function readTenants(dataDirectory: string): Promise<readonly DataDirectoryOwner[]> {
   try {
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
     const file = await open(pathOf(dataDirectory), O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
@@ -42,7 +42,7 @@ export async function readTenants(dataDirectory: string): Promise<readonly Tenan
 /** Writes the record, or removes it if there are no tenants. */
 export async function writeTenants(
   dataDirectory: string,
-  tenants: readonly Tenant[],
+  tenants: readonly DataDirectoryOwner[],
 ): Promise<void> {
   const path = pathOf(dataDirectory);
   const temporary = `${path}.new`;

@@ -11,13 +11,18 @@ import {
 } from "@waggle/swarm-agent/process";
 import type { NodeContext } from "../../base/context.ts";
 import { messageOf } from "../../base/errors.ts";
-import { engineSocketOf, type Tenancy } from "../../base/setup.ts";
+import { engineSocketOf, type DataDirectoryHistory } from "../../base/setup.ts";
 import { stopLeftoverRelay } from "../../task-networks/relay/start-node-relay.ts";
 import { systemDisk } from "../disk.ts";
 import { removeLeftoverNetworks } from "../host-network.ts";
 import { isServed } from "../socket-path.ts";
 import { PREDECESSOR_RETRY_MS, PREDECESSOR_WAIT_MS, PREDECESSORS_MAX } from "./limits.ts";
-import { forgetAtEarlierPath, readTenants, type Tenant, writeTenants } from "./record.ts";
+import {
+  forgetAtEarlierPath,
+  readTenants,
+  type DataDirectoryOwner,
+  writeTenants,
+} from "./record.ts";
 
 /** A socket in Linux's abstract namespace. It disappears with its process. */
 function socketOf(nodeId: string): string {
@@ -62,9 +67,9 @@ type TenancyOptions = Pick<NodeContext, "dataDirectory" | "engineSocket" | "late
  * Removes the leftovers of a data directory's predecessors. A predecessor is a node that had this very path, whose identity is no longer there, and that does not run elsewhere on
  * the machine.
  */
-export class MachineTenancy implements Tenancy {
+export class MachineTenancy implements DataDirectoryHistory {
   readonly #options: TenancyOptions;
-  readonly #tenants = new Map<string, Tenant>();
+  readonly #tenants = new Map<string, DataDirectoryOwner>();
   readonly #cleaningUp = new Map<string, Promise<void>>();
   readonly #retries = new Map<string, NodeJS.Timeout>();
   #device: number | undefined;
@@ -79,7 +84,7 @@ export class MachineTenancy implements Tenancy {
     this.#options = options;
   }
 
-  static async open(options: TenancyOptions): Promise<Tenancy> {
+  static async open(options: TenancyOptions): Promise<DataDirectoryHistory> {
     const tenancy = new MachineTenancy(options);
     const { dataDirectory } = options;
     tenancy.#device = (await stat(dataDirectory).catch(() => undefined))?.dev;
@@ -144,12 +149,12 @@ export class MachineTenancy implements Tenancy {
   }
 
   /** Cleans up after these nodes. The wait has a timeout, because the Engine may hang. */
-  async #cleanUpAll(tenants: readonly Tenant[]): Promise<void> {
+  async #cleanUpAll(tenants: readonly DataDirectoryOwner[]): Promise<void> {
     const ended = Promise.all(tenants.map((tenant) => this.#cleanUp(tenant)));
     await Promise.race([ended, sleep(PREDECESSOR_WAIT_MS, undefined, { ref: false })]);
   }
 
-  #cleanUp(tenant: Tenant): Promise<void> {
+  #cleanUp(tenant: DataDirectoryOwner): Promise<void> {
     const { nodeId } = tenant;
     const cleaningUp =
       this.#cleaningUp.get(nodeId) ??
@@ -158,7 +163,7 @@ export class MachineTenancy implements Tenancy {
     return cleaningUp;
   }
 
-  async #tryCleanUp(tenant: Tenant): Promise<void> {
+  async #tryCleanUp(tenant: DataDirectoryOwner): Promise<void> {
     const { nodeId } = tenant;
     const isRetry = this.#retries.has(nodeId);
     clearTimeout(this.#retries.get(nodeId));
@@ -187,7 +192,7 @@ export class MachineTenancy implements Tenancy {
     return [...((await held?.catch((error: unknown) => this.#warn(error))) ?? [])];
   }
 
-  #put(tenant: Tenant): void {
+  #put(tenant: DataDirectoryOwner): void {
     this.#tenants.delete(tenant.nodeId);
     this.#tenants.set(tenant.nodeId, tenant);
     this.#save();
@@ -217,7 +222,7 @@ export class MachineTenancy implements Tenancy {
  */
 async function removeLeftovers(
   options: TenancyOptions,
-  { nodeId, taskIds }: Tenant,
+  { nodeId, taskIds }: DataDirectoryOwner,
 ): Promise<void> {
   const { dataDirectory, logger } = options;
   const socketPath = engineSocketOf(options);

@@ -1,6 +1,6 @@
 import { createCertificateRequest, createObjectId, readCertificate } from "@waggle/swarm-identity";
 import {
-  type Applicant,
+  type CertificateRequester,
   type FullControlApi,
   createLocalRaft,
   createManager,
@@ -118,7 +118,7 @@ export class LocalSwarm {
     return this.issue({ type: "new", nodeId: await this.register(role) });
   }
 
-  async issue(applicant: Applicant, ownKey?: string): Promise<Holder> {
+  async issue(applicant: CertificateRequester, ownKey?: string): Promise<Holder> {
     const { request, key } = createCertificateRequest(ownKey);
     const { certificate } = await this.manager.certificates.issue(applicant, request);
     const credentials = { ...certificate!, key, isProvisional: false };

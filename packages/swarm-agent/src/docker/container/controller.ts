@@ -55,11 +55,11 @@ import { disconnected, exitOf, containerRemovedError, socketLost } from "./exit.
 import { waitForHealthCheck } from "./initial-health-check.ts";
 import { publishedPorts } from "./host-config.ts";
 import { lacksResolverFile, createWithResolverFiles } from "./resolver-files.ts";
-import { planContainer, type Preparation, writeFiles } from "./prepare.ts";
+import { planContainer, type PrepareContext, writeFiles } from "./prepare.ts";
 
 /** Runs one task as a container. Everything that a later agent needs is stored in the Engine. */
 export class ContainerController implements Controller {
-  readonly #preparation: Preparation;
+  readonly #preparation: PrepareContext;
   readonly #name: string;
   readonly #process: ContainerProcess;
   #watch: ContainerWatch | undefined;
@@ -73,7 +73,7 @@ export class ContainerController implements Controller {
   /** Whether a stop was attempted. After a failed stop, the container keeps running and may have to be reported as serving again. */
   #wasStopping = false;
 
-  constructor(preparation: Preparation) {
+  constructor(preparation: PrepareContext) {
     this.#preparation = preparation;
     this.#name = taskNameOf(preparation.task);
     this.#process = new ContainerProcess(preparation.deps, preparation.task.status.container);

@@ -10,7 +10,7 @@ import { tolerateUnhealthyStart, whileReporting } from "../../execution/health-r
 import type { StepOptions } from "../../executor.ts";
 import { isPublicListener, readTcpSockets } from "../../system/tcp-sockets.ts";
 import type { Container } from "../engine/container.ts";
-import type { Preparation } from "./prepare.ts";
+import type { PrepareContext } from "./prepare.ts";
 
 /** A container that has been started. */
 interface WatchedContainer {
@@ -26,7 +26,7 @@ interface WatchedContainer {
 
 /** Waits for the result of the health check. The image may define it, so only the Engine knows how long that may take. */
 export async function waitForHealthCheck(
-  preparation: Preparation,
+  preparation: PrepareContext,
   { latest, until }: WatchedContainer,
   options: StepOptions,
 ): Promise<Container> {
@@ -70,7 +70,7 @@ interface EngineChecks extends Pick<WatchedContainer, "latest"> {
  * passes. The Engine alone decides whether the container is unhealthy.
  */
 function untilFirstResult(
-  preparation: Preparation,
+  preparation: PrepareContext,
   { latest, untilResult }: EngineChecks,
   step: AbortSignal,
 ): Promise<Container> {
@@ -94,7 +94,7 @@ function untilFirstResult(
 
 /** Runs the health check once. The Engine cannot kill a command, so this waits for a hanging check rather than starting a second one. */
 async function runHealthCheck(
-  { task, deps: { engine, clock, pauses } }: Preparation,
+  { task, deps: { engine, clock, pauses } }: PrepareContext,
   container: Container | undefined,
   signal: AbortSignal,
 ): Promise<boolean> {

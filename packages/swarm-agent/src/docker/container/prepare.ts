@@ -55,7 +55,7 @@ export function checkEngineVersion(task: Task, apiMinor: number): void {
 }
 
 /** A task, and what is needed to create its container. */
-export interface Preparation {
+export interface PrepareContext {
   readonly task: Task;
   readonly context: TaskContext | undefined;
   readonly deps: DockerDependencies;
@@ -63,7 +63,7 @@ export interface Preparation {
 
 /** Prepares the image, networks and files of a container. @throws EngineError, ExecutorError. */
 export async function planContainer(
-  preparation: Preparation,
+  preparation: PrepareContext,
   options: StepOptions & { readonly hasImage: boolean },
 ): Promise<ContainerPlan> {
   const { task, deps } = preparation;
@@ -89,7 +89,7 @@ export async function planContainer(
 
 /** Writes the task's bundles, secrets, configs and `resolv.conf`. Called again before the start, because a reboot deletes them. */
 export async function writeFiles(
-  { task, context, deps }: Preparation,
+  { task, context, deps }: PrepareContext,
   options: StepOptions,
 ): Promise<readonly MountedFile[]> {
   const { secrets = [], configs = [] } = task.spec.container;
@@ -106,7 +106,7 @@ export async function writeFiles(
 }
 
 async function neededRelabels(
-  { task, deps }: Preparation,
+  { task, deps }: PrepareContext,
   { signal }: StepOptions,
 ): Promise<Relabels | undefined> {
   const relabels = await findRelabels(task);
@@ -116,7 +116,7 @@ async function neededRelabels(
 }
 
 async function joinNetworks(
-  { task, deps }: Preparation,
+  { task, deps }: PrepareContext,
   options: StepOptions,
 ): Promise<readonly TaskNetwork[]> {
   if (!hasNetworks(task)) return [];
@@ -125,7 +125,7 @@ async function joinNetworks(
 }
 
 async function reservePorts(
-  { task, deps: { relay } }: Preparation,
+  { task, deps: { relay } }: PrepareContext,
   options: StepOptions,
 ): Promise<readonly LocalPort[]> {
   if (task.relayNetworkIds === undefined) return [];

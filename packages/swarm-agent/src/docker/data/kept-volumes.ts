@@ -7,7 +7,7 @@ import { expanderOf, type TemplateNode } from "../../base/templates.ts";
 import { referencedFiles } from "../../files/referenced-files.ts";
 import type { EngineClient } from "../engine/client.ts";
 import type { Container } from "../engine/container.ts";
-import { probeContainer } from "../engine/containers.ts";
+import { inspectTemporaryContainer } from "../engine/containers.ts";
 import { imagePath } from "../images/image-name.ts";
 import { engineImageName } from "../images/stored-images.ts";
 
@@ -48,7 +48,7 @@ async function volumesOfImage(
   // Engine 28 returns no details for an image if it has one of the layers only in unpacked form. A probe container still inherits the image's settings.
   const described =
     textAt(image, "Os") === ""
-      ? await probeContainer(engine, `waggle-image-probe-${id}`, name)
+      ? await inspectTemporaryContainer(engine, `waggle-image-probe-${id}`, name)
       : image;
   return entriesAt(described, "Config", "Volumes").map(([target]) => posix.resolve("/", target));
 }

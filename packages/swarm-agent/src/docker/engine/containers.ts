@@ -87,7 +87,7 @@ export async function removeContainer(
 }
 
 /** Creates a temporary container from an image, inspects it and removes it. It is never started. */
-export async function probeContainer(
+export async function inspectTemporaryContainer(
   engine: EngineClient,
   name: string,
   image: string,

@@ -3,7 +3,7 @@ import { followsCompose } from "@waggle/swarm-state/internal";
 import { textAt } from "../../base/json.ts";
 import type { EngineClient } from "../engine/client.ts";
 import { labelsOf } from "../engine/container.ts";
-import { probeContainer } from "../engine/containers.ts";
+import { inspectTemporaryContainer } from "../engine/containers.ts";
 import type { EngineWatch } from "../engine/watch.ts";
 import { engineImageName } from "../images/stored-images.ts";
 import { LOG_FILE_MEGABYTES_MAX, LOG_FILES_MAX } from "../limits.ts";
@@ -51,7 +51,11 @@ export class LogLimits {
 
   /** Reads the default log options from a temporary container, the only place where the API shows them. */
   async #probe(image: string): Promise<LogDriver> {
-    const answer = await probeContainer(this.#engine, this.#probeName, engineImageName(image));
+    const answer = await inspectTemporaryContainer(
+      this.#engine,
+      this.#probeName,
+      engineImageName(image),
+    );
     return {
       name: textAt(answer, "HostConfig", "LogConfig", "Type"),
       options: Object.fromEntries(labelsOf(answer, "HostConfig", "LogConfig", "Config")),

@@ -32,7 +32,7 @@ server.listen(path, () => {
  * Linux only.
  * @throws if the socket cannot be created.
  */
-export async function provideSteadySocket(path: string, target: string): Promise<void> {
+export async function ensureProxySocket(path: string, target: string): Promise<void> {
   if (!(await isDead(path))) return;
   await rm(path, { force: true });
   const child = spawn(process.execPath, ["-e", PROGRAM, "--", path, target], {

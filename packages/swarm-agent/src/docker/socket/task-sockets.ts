@@ -10,7 +10,7 @@ import type { Container } from "../engine/container.ts";
 import type { TaskFiles } from "../files/task-files.ts";
 import { SOCKET_PROXY_CHECK_MS } from "../limits.ts";
 import { replaceSocket, wantsBareEngine } from "./socket-mounts.ts";
-import { isDead, provideSteadySocket } from "./socket-proxy.ts";
+import { isDead, ensureProxySocket } from "./socket-proxy.ts";
 
 const NAME = /\/api-\w+\.sock$/;
 
@@ -97,7 +97,7 @@ export class TaskSockets {
 
   async #link(path: string, target: string): Promise<void> {
     if (await isDead(path)) await this.#share(path);
-    await provideSteadySocket(path, target);
+    await ensureProxySocket(path, target);
     // Copy the owner and mode of the Engine's socket, so that the same users have access. Only root can change the owner.
     const { uid, gid, mode } = await stat(this.#options.engineSocket);
     await chown(path, process.getuid?.() === 0 ? uid : -1, gid).catch(() => undefined);

@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import type { Mount } from "@waggle/swarm-state";
 import { createDockerExecutor } from "../../../src/docker/index.ts";
 import { SOCKET_PROXY_CHECK_MS } from "../../../src/docker/limits.ts";
-import { provideSteadySocket } from "../../../src/docker/socket/socket-proxy.ts";
+import { ensureProxySocket } from "../../../src/docker/socket/socket-proxy.ts";
 import type { Controller } from "../../../src/index.ts";
 import { LOCAL_IMAGE, setupDocker } from "../../support/docker.ts";
 import { never } from "../../support/processes.ts";
@@ -140,7 +140,7 @@ describe.runIf(process.platform === "linux")("a container that mounts the Engine
 
   test("fails with the reason if the socket cannot be created", async () => {
     const { api, folder } = await setup();
-    await expect(provideSteadySocket(join(folder, "no", "s"), api)).rejects.toThrow(
+    await expect(ensureProxySocket(join(folder, "no", "s"), api)).rejects.toThrow(
       /could not create the socket .*: listen E/,
     );
   });

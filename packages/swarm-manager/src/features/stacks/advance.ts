@@ -13,10 +13,10 @@ import { requireObject } from "../../require.ts";
 import { contentOf, deploymentsOf, lastGoodOf } from "../../rules/stack-members.ts";
 import { durationText } from "../../rules/format.ts";
 import { guardTransaction } from "../users/access/guard.ts";
-import { dataStep } from "./data-steps.ts";
+import { nextRecoveryPointStep } from "./data-steps.ts";
 import { beginDeployment, jobRunsOf, type DeploymentIntent } from "./deployments.ts";
 import { awaitedJobs, cancelJobs, givenUpAtMs } from "./earlier-jobs.ts";
-import { hasOtherImage, keepImages, type MixedRollback, switchImages } from "./kept-images.ts";
+import { hasFallbackImage, keepImages, type PartialRollback, switchImages } from "./kept-images.ts";
 import {
   FAILED_TASK_KEPT_MS,
   REFUSED_WRITE_RETRY_MS,
@@ -51,7 +51,7 @@ export function advanceDeployment(
   const { timeoutMs, caller, createdAtMs: beganAtMs } = stack.deployment;
   const context = { tx: guardTransaction(tx, caller), rollout, newId };
   const times = { nowMs: tx.nowMs, beganAtMs, timeoutMs, graceUntilMs };
-  const first = dataStep(context, stack, times);
+  const first = nextRecoveryPointStep(context, stack, times);
   if (first?.type === "wait") return first.untilMs;
   if (first !== undefined) {
     const change =
@@ -62,7 +62,7 @@ export function advanceDeployment(
     tx.update({ ...stack, deployment, progress: [...rollout.progress.values()] });
     return tx.nowMs;
   }
-  const next = nextSteps(rollout, times, (name) => hasOtherImage(rollout, stack, name));
+  const next = nextSteps(rollout, times, (name) => hasFallbackImage(rollout, stack, name));
   const { steps, wakeAtMs } = holdForJobs(rollout, times, next);
   if (steps.length === 0) return wakeAtMs;
   let ending: EndStep | undefined;
@@ -203,17 +203,20 @@ function rollbackAfter(context: WriteContext, stack: Stack): Target | undefined 
   if (rollout.isRollback) {
     const { source, rollbackTo } = stack.deployment;
     const switched = switchImages(rollout, stack);
-    return switched && { source, rollbackTo, ...writeMixed(context, switched) };
+    return switched && { source, rollbackTo, ...writePartialRollback(context, switched) };
   }
   const good = lastGoodOf(stack.history);
   if (good === undefined) return undefined;
   const { revisionId, source, number: rollbackTo } = good;
   const mixed = keepImages(rollout, stack, contentOf(tx, good));
-  return { revisionId, source, rollbackTo, ...(mixed && writeMixed(context, mixed)) };
+  return { revisionId, source, rollbackTo, ...(mixed && writePartialRollback(context, mixed)) };
 }
 
 /** Stores the content of a partial rollback. It is a revision of its own, so a later failure returns to it. A leader of an earlier release can deploy it too. */
-function writeMixed({ tx, newId }: WriteContext, { content, keptImages }: MixedRollback): Target {
+function writePartialRollback(
+  { tx, newId }: WriteContext,
+  { content, keptImages }: PartialRollback,
+): Target {
   const revisionId = newId();
   tx.create<Revision>({ kind: "revision", id: revisionId, spec: content });
   const isRecorded = keptImages.length > 0 && understoodVersion(tx) >= KEPT_IMAGES_SINCE;

@@ -20,7 +20,7 @@ export type DataStep =
   | { readonly type: "fail"; readonly failure: DeploymentFailure };
 
 /** Returns the next data step. A deployment takes a recovery point, and a rollback restores its data, before either writes a service. `undefined` when that is done. */
-export function dataStep(
+export function nextRecoveryPointStep(
   context: WriteContext,
   stack: Stack,
   times: DeploymentTimes,

@@ -21,7 +21,7 @@ interface ImageChoice {
 }
 
 /** The content of a rollback in which some services do not have the image of the restored deployment. */
-export interface MixedRollback {
+export interface PartialRollback {
   readonly content: RevisionSpec;
   readonly keptImages: readonly KeptImage[];
 }
@@ -37,7 +37,7 @@ export function keepImages(
   rollout: Rollout,
   stack: Stack,
   good: RevisionSpec,
-): MixedRollback | undefined {
+): PartialRollback | undefined {
   const choices = good.services.flatMap(({ spec }) => {
     const last = lastRunOf(rollout, stack, spec.name);
     return last && changesImageOnData(rollout.view, last.service.spec, spec) ? last : [];
@@ -47,7 +47,7 @@ export function keepImages(
 }
 
 /** The rollback that follows a failed one. Undefined if no failed service has another image to try. */
-export function switchImages(rollout: Rollout, stack: Stack): MixedRollback | undefined {
+export function switchImages(rollout: Rollout, stack: Stack): PartialRollback | undefined {
   const choices = [...rollout.progress.values()]
     .filter(({ state }) => state === "failed")
     .flatMap(({ name }) => otherChoiceOf(rollout, stack, name) ?? []);
@@ -66,7 +66,7 @@ export function switchImages(rollout: Rollout, stack: Stack): MixedRollback | un
 }
 
 /** Whether a further rollback follows if the service fails in this one. */
-export function hasOtherImage(rollout: Rollout, stack: Stack, name: string): boolean {
+export function hasFallbackImage(rollout: Rollout, stack: Stack, name: string): boolean {
   return otherChoiceOf(rollout, stack, name) !== undefined;
 }
 
@@ -125,7 +125,7 @@ function describeMix(
   restored: RevisionSpec,
   content: RevisionSpec,
   choices: readonly ImageChoice[],
-): MixedRollback {
+): PartialRollback {
   const differing = (service: StackService, { services }: RevisionSpec): string[] => {
     const other = services.find(({ spec }) => spec.name === service.spec.name) ?? service;
     return [...valueChanges(view, other, service).keys()];

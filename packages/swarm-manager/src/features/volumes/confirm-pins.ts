@@ -1,6 +1,6 @@
 import {
   type Change,
-  type CopySurvey,
+  type CopyInventory,
   type Node,
   type Transaction,
   type Volume,
@@ -25,7 +25,7 @@ import { measureData } from "./measure.ts";
 import { nodesThatKeepVolumes, summarizeCopyScan } from "./copy-scan.ts";
 
 /** After a recovery, queries all nodes for their copies of each volume whose pin is unconfirmed. Tasks may start once every node has responded, and none has newer data. Otherwise the responses are stored for a user to choose from. A key is the name of a volume. */
-export function createPinConfirmer(context: LeaderContext): LeaderReconciler {
+export function createVolumeLocationVerifier(context: LeaderContext): LeaderReconciler {
   const { store, clock } = context;
   /** Nodes change often, and volumes are rarely in doubt. So a change of a node does not search all volumes. */
   const unconfirmedNames = new Set<string>();
@@ -73,7 +73,7 @@ function affectsCopyScan(change: Change): boolean {
   );
 }
 
-function record(tx: Transaction, volume: Volume, survey: CopySurvey): void {
+function record(tx: Transaction, volume: Volume, survey: CopyInventory): void {
   if (unconfirmedSince(volume) !== undefined && !mayHaveNewerCopy({ ...volume, survey })) {
     if (isRecoveryPlaceholder(volume)) tx.delete("volume", volume.id);
     else tx.update({ ...volume, partialImportId: undefined, survey: undefined });

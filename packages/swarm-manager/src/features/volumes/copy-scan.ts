@@ -1,4 +1,4 @@
-import type { CopySurvey, Node, SurveyedCopy, View, Volume } from "@waggle/swarm-state";
+import type { CopyInventory, Node, CopyInventoryEntry, View, Volume } from "@waggle/swarm-state";
 import { copiesOf, mayDiffer } from "../../planner/volumes/copies.ts";
 import { offersVolumes } from "../../planner/volumes/filters.ts";
 import type { MeasureResult } from "./measure.ts";
@@ -27,8 +27,8 @@ export function summarizeCopyScan(
   view: View,
   volume: Volume,
   answers: readonly { readonly node: Node; readonly answer: MeasureResult }[],
-): CopySurvey {
-  const copies = answers.flatMap(({ node: { id: nodeId }, answer }): SurveyedCopy[] =>
+): CopyInventory {
+  const copies = answers.flatMap(({ node: { id: nodeId }, answer }): CopyInventoryEntry[] =>
     typeof answer === "object" && !sharesOwnData(view, volume, nodeId)
       ? [{ nodeId, isEmpty: answer.isEmpty, changedAtMs: answer.changedAtMs }]
       : [],

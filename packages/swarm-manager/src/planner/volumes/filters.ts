@@ -12,7 +12,7 @@ import { meetsConstraints } from "../placement.ts";
 import { isStopping, mayStillRun } from "../task-predicates.ts";
 import { copiesOf, conflictingCopies, wouldReport } from "./copies.ts";
 import { isBlockedByMove, type VolumePins } from "./pins.ts";
-import { releasedVolumeFilters } from "./released.ts";
+import { unpinnedVolumeFilters } from "./released.ts";
 import { sharerFilters } from "./shared-volumes.ts";
 
 /** Whether the node can copy volumes, and notices one that has vanished. Not while its Engine is down. */
@@ -30,7 +30,7 @@ export function volumeFilters(
   const filters = [
     ...names.flatMap((name) => [
       volumeNodeFilter(pins, task, name),
-      ...releasedVolumeFilters(pins, task, name),
+      ...unpinnedVolumeFilters(pins, task, name),
       ...formerConsumerFilters(pins, name),
     ]),
     ...externalSourcesOf(task.spec).map((name) => externalVolumeFilter(pins, name)),

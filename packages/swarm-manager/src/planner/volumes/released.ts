@@ -33,7 +33,7 @@ function formerCopiesOf(view: View, name: string): LeftCopies | undefined {
  * Filters nodes for an unpinned volume. Its next task goes to the data that were in use last, if it can run there. Otherwise it starts empty,
  * which unpinning permits. It never gets an older copy by chance, because that would look like the right data.
  */
-export function releasedVolumeFilters(
+export function unpinnedVolumeFilters(
   pins: VolumePins,
   task: VolumeUser,
   name: string,

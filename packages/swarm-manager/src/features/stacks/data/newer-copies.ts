@@ -1,4 +1,4 @@
-import type { SurveyedCopy, View } from "@waggle/swarm-state";
+import type { CopyInventoryEntry, View } from "@waggle/swarm-state";
 import { copiesOf, mayDiffer } from "../../../planner/volumes/copies.ts";
 import { changeText, isNewer } from "../../../rules/newer-copies.ts";
 import { namedNode, nodeArgument } from "../../../rules/format.ts";
@@ -27,7 +27,7 @@ export async function newerCopyWarnings(
   return volumes.flatMap(({ name, nodeId = "" }) => {
     const copies = answers
       .filter(({ place, answer }) => place === name && answer !== "missing")
-      .map(({ node, answer }): SurveyedCopy => ({
+      .map(({ node, answer }): CopyInventoryEntry => ({
         ...(typeof answer === "object" && answer),
         nodeId: node.id,
       }));

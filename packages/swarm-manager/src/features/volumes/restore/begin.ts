@@ -18,7 +18,7 @@ import { writeMove } from "../writes.ts";
 export const CURRENT_DATA = "now";
 
 /** One volume that a restore replaces. */
-export interface Restoration extends Pick<VolumeMove, "origin"> {
+export interface RestoreTarget extends Pick<VolumeMove, "origin"> {
   readonly name: string;
   readonly source: NonNullable<VolumeMove["source"]>;
   readonly restore: VolumeRestore;
@@ -58,7 +58,7 @@ export function restorationsOf(
   view: View,
   { name, into = name, point = "", uploadId, nodeId = "", only = false }: VolumeRestoreRequest,
   history: VolumeHistory,
-): Restoration[] {
+): RestoreTarget[] {
   if (uploadId !== undefined)
     return [{ name: into, source: { nodeId, name: stagingVolumeName(uploadId) }, restore: {} }];
   if (point === CURRENT_DATA)
@@ -72,7 +72,7 @@ export function restorationsOf(
 }
 
 /** Describes the restore of one volume. `entry` is from the history of the volume `listed`, and has the volume `name` too. */
-export function restorationOf(entry: HistoryEntry, listed: string, name: string): Restoration {
+export function restorationOf(entry: HistoryEntry, listed: string, name: string): RestoreTarget {
   const { nodeId, storeId, id, atMs, volume, origin } = entry;
   // Volumes that were set aside together have the same ending.
   const source = { nodeId, name: volume === listed ? name : asideNameOf(name, id) };
@@ -103,7 +103,7 @@ export function requireEntry(history: VolumeHistory, name: string, id: string): 
  */
 export function beginRestore(
   tx: Transaction,
-  restorations: readonly Restoration[],
+  restorations: readonly RestoreTarget[],
   { groupId, nodeId, newId }: { groupId: string; nodeId?: string | undefined; newId: () => string },
 ): void {
   requireMoveCapacity(tx);
@@ -161,7 +161,7 @@ function homeOf(view: View, name: string, wantedId: string | undefined): string 
   );
 }
 
-function currentDataOf(view: View, name: string): Restoration["source"] {
+function currentDataOf(view: View, name: string): RestoreTarget["source"] {
   const { nodeIds, isCreated, partialImportId, move } = new VolumePins(view).locationOf(name);
   const [nodeId] = nodeIds;
   const isSettled = partialImportId === undefined && move === undefined;

@@ -4,14 +4,14 @@ import { invalid } from "../../../errors.ts";
 import { otherMembersOf } from "../../../planner/clusters/data.ts";
 import type { VolumeRestoreRequest } from "../api.ts";
 import { type HistoryContext, fetchHistory } from "../history.ts";
-import { type Restoration, restorationsOf } from "./begin.ts";
+import { type RestoreTarget, restorationsOf } from "./begin.ts";
 
 /** Asks the nodes for the points that the request has chosen for the other members. @throws ControlError */
 export async function fetchMemberRestorations(
   context: HistoryContext,
   view: View,
   { name, members = [] }: VolumeRestoreRequest,
-): Promise<Restoration[]> {
+): Promise<RestoreTarget[]> {
   const others = otherMembersOf(view, [name]).flatMap(({ volumes }) => volumes);
   const stray = members.find((member) => others.every((other) => other.name !== member.name));
   if (stray !== undefined)

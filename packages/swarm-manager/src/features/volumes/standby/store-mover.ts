@@ -28,7 +28,7 @@ import { transferStore, writeTransfer } from "./store-transfer.ts";
  * Moves recovery points off drained nodes, and off the node of their volumes. A key is the id of a copy store. Only stores that get
  * no copies move, so neither a standby copy nor a deployment waits for this.
  */
-export function createStoreMover({
+export function createCopyStoreMover({
   openVolumes: open = noVolumes,
   ...context
 }: LeaderContext): LeaderReconciler {

@@ -1,6 +1,6 @@
 import type { RestartPolicy, TaskState } from "@waggle/swarm-state";
 import { expect, test } from "vitest";
-import { allowsRestart, whyWaiting } from "../../src/alone/restart-rules.ts";
+import { allowsRestart, whyWaiting } from "../../src/isolation/restart-rules.ts";
 import { testTask } from "../support/tasks.ts";
 
 function allows(policy: Partial<RestartPolicy>, state: TaskState, endsMs = [0], restarts = 0) {

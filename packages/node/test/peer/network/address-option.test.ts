@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { readTypedAddress, resolveListenAddress } from "../../../src/peer/network/typed-address.ts";
+import {
+  parseAddressOption,
+  resolveListenAddress,
+} from "../../../src/peer/network/address-option.ts";
 import { createFakeHost } from "../../support/fake-host.ts";
 
 describe("an address from the user", () => {
@@ -12,7 +15,7 @@ describe("an address from the user", () => {
     ["eth0", "eth0", undefined],
     ["my-host.example:0", "my-host.example", 0],
   ])("%s is accepted", (text, host, port) => {
-    expect(readTypedAddress(text, "--listen-addr")).toEqual({ host, port });
+    expect(parseAddressOption(text, "--listen-addr")).toEqual({ host, port });
   });
 
   it.each([
@@ -25,7 +28,7 @@ describe("an address from the user", () => {
     ["10.0.0.1:99999", 'not "99999"'],
     ["10.0.0.1:http", 'not "http"'],
   ])("%s is refused with the reason", (text, reason) => {
-    expect(() => readTypedAddress(text, "--listen-addr")).toThrow(
+    expect(() => parseAddressOption(text, "--listen-addr")).toThrow(
       expect.objectContaining({
         code: "invalid-argument",
         message: expect.stringContaining(reason) as string,

@@ -10,7 +10,7 @@ export const DEFAULT_PORT = 2377;
  * An address as typed by a user: `host`, `host:port`, `ipv6`, `[ipv6]` or `[ipv6]:port`. The host can be a network
  * interface.
  */
-export interface TypedAddress {
+export interface AddressOption {
   readonly host: string;
   readonly port: number | undefined;
 }
@@ -23,7 +23,7 @@ const HOST = /^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_.])?$/;
  * @param name - The option that the address belongs to, e.g. `--listen-addr`.
  * @throws NodeError `invalid-argument`
  */
-export function readTypedAddress(text: string, name: string): TypedAddress {
+export function parseAddressOption(text: string, name: string): AddressOption {
   const given = text.trim();
   if (isIP(given) === 6) return { host: given, port: undefined };
   const bracketed = BRACKETED.exec(given);
@@ -59,8 +59,8 @@ export async function resolveTypedAddress(
   text: string,
   name: string,
   host: Host,
-): Promise<TypedAddress & { readonly ips: readonly [string, ...string[]] }> {
-  const typed = readTypedAddress(text, name);
+): Promise<AddressOption & { readonly ips: readonly [string, ...string[]] }> {
+  const typed = parseAddressOption(text, name);
   if (isIP(typed.host) !== 0) return { ...typed, ips: [typed.host] };
   const ofInterface = interfaceAddresses(typed.host, host);
   if (ofInterface.length > 1) {
