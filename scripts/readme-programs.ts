@@ -30,7 +30,8 @@ const CONTINUATION = "// Continues the program above";
  */
 export function extractPrograms(page: string): ReadmeProgram[] {
   const text = readFileSync(page, "utf8");
-  const folder = join(packageOf(page), ".cache", "readme", basename(page, ".md"));
+  const name = dirname(page) === root ? "repository" : basename(page, ".md");
+  const folder = join(packageOf(page), ".cache", "readme", name);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   let previous = "";
@@ -60,6 +61,8 @@ export function findPrints(source: string): string[] {
 
 function packageOf(page: string): string {
   const folder = dirname(page);
+  // The main README uses all protocol packages, and the node depends on them.
+  if (folder === root) return join(root, "packages/node");
   // Its program embeds a node, on which the client must not depend. The app has both packages.
   if (basename(folder) === "client") return resolve(folder, "../../apps/swarm-node");
   return basename(folder) === "docs" ? dirname(folder) : folder;

@@ -12,7 +12,7 @@ const pages = findFiles(root, /^packages\/[^/]+\/(README|docs\/[^/]+)\.md$/).fil
   (page) => !page.startsWith("packages/test-hosts/"),
 );
 const NAMESPACE = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
-const programs = pages.flatMap((page) => extractPrograms(join(root, page)));
+const programs = ["README.md", ...pages].flatMap((page) => extractPrograms(join(root, page)));
 
 // All programs run in one folder, as they do when a reader tries several of them.
 const folder = mkdtempSync(join(tmpdir(), "waggle-readme-"));
